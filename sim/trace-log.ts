@@ -1,9 +1,9 @@
 /** The trace of a simulation: the nodes' trace events and the simulator's own, and how scenarios print them. */
 
-import { VIEW_CHANGED } from "../src/core/fencing/outcome.js";
 import type { Millis } from "../src/core/model/duration.js";
 import { compareNames, type NodeName } from "../src/core/model/names.js";
 import type { TraceEvent, TraceFields, TraceName, TraceValue } from "../src/core/model/trace.js";
+import { VIEW_CHANGED } from "../src/core/resources/fencing/outcome.js";
 
 export interface TraceLine extends Omit<TraceEvent, "name"> {
   readonly at: Millis;

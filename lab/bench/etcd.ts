@@ -13,7 +13,7 @@ import { commandRequest } from "../../sim/scenario/commands.js";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { Scenario } from "../../sim/scenario/scenario.js";
 import { DEFAULT_QUORUM, ETCD_WITNESS } from "../../src/core/cib/membership/membership-config.js";
-import type { EtcdRequest } from "../../src/core/etcd/messages.js";
+import type { EtcdRequest } from "../../src/core/cluster/etcd/messages.js";
 import { EtcdClient } from "../../src/daemon/etcd/client.js";
 import { LabError } from "../common/command.js";
 import { Etcd, whyEtcdUnavailable } from "../services/etcd.js";

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
-import type { Member, View } from "../../src/core/membership/view.js";
+import type { Member, View } from "../../src/core/cluster/membership/view.js";
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { formatViewId } from "../../src/core/model/view-id.js";

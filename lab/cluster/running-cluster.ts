@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
+import { type InstanceView, instanceViews } from "../../src/core/resources/scheduler/current.js";
 import { buildStatusModel, type StatusModel } from "../../src/status/model.js";
 import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";

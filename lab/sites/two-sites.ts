@@ -10,7 +10,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
-import { recoveryBoundMs } from "../../src/core/tickets/timing.js";
+import { recoveryBoundMs } from "../../src/core/resources/tickets/timing.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { Cluster } from "../cluster/cluster.js";
 import { LONG_TOKEN_MS } from "../cluster/token.js";

@@ -6,11 +6,11 @@
  */
 
 import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
+import { assessServices, type ServiceAssessment } from "../../src/core/health/forecast/assessment.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { currentView } from "../../src/core/scheduler/current.js";
-import { assessServices, type ServiceAssessment } from "../../src/core/services/assessment.js";
+import { currentView } from "../../src/core/resources/scheduler/current.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { servingNodes } from "./client-service.js";

@@ -9,16 +9,16 @@ import { nodeIdsByName } from "../../src/core/cib/membership/membership-config.j
 import { buildHistory } from "../../src/core/cib/revisions/history.js";
 import { formatVersion, type Revision } from "../../src/core/cib/revisions/revision.js";
 import { withSecretValues } from "../../src/core/cib/secrets/secret-values.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
+import { assessServices } from "../../src/core/health/forecast/assessment.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
-import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { currentView, type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
-import type { Action } from "../../src/core/scheduler/graph.js";
-import { leaseInput } from "../../src/core/scheduler/input.js";
-import { type Placement, schedule } from "../../src/core/scheduler/schedule.js";
-import { assessServices } from "../../src/core/services/assessment.js";
+import { currentView, type InstanceView, instanceViews } from "../../src/core/resources/scheduler/current.js";
+import type { Action } from "../../src/core/resources/scheduler/graph.js";
+import { leaseInput } from "../../src/core/resources/scheduler/input.js";
+import { type Placement, schedule } from "../../src/core/resources/scheduler/schedule.js";
 import type { World } from "../world/world.js";
 import {
   dependenciesOf,

@@ -12,7 +12,7 @@ import {
   type Revision,
   type RevisionVersion,
 } from "../../src/core/cib/revisions/revision.js";
-import { type Member, memberNames } from "../../src/core/membership/view.js";
+import { type Member, memberNames } from "../../src/core/cluster/membership/view.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";

@@ -47,7 +47,7 @@ import {
   versionKey,
 } from "../../src/core/cib/revisions/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../src/core/cib/status.js";
-import { memberNames, type View } from "../../src/core/membership/view.js";
+import { memberNames, type View } from "../../src/core/cluster/membership/view.js";
 import { append } from "../../src/core/model/collections.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";

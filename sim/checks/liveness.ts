@@ -1,5 +1,5 @@
 /** Liveness during a partial failure: the healthy majority stays up, keeps one view and accepts writes. */
-import { memberNames } from "../../src/core/membership/view.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { sameViewId } from "../../src/core/model/view-id.js";

@@ -1,8 +1,8 @@
 /** The invariants of managed files (docs/internals/managed-files.md), and the fuzzer's rollouts. */
 
 import { allVersions, findFile, forNode, type ManagedFiles, NO_FILES } from "../../src/core/cib/files/managed-files.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
 import { KEPT_ENTRIES } from "../../src/core/journal/entries.js";
-import { memberNames } from "../../src/core/membership/view.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { fileData } from "../world/files.js";

@@ -3,10 +3,10 @@
  * those of docs/internals/providers.md.
  */
 import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
+import { assessServices } from "../../src/core/health/forecast/assessment.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
-import { currentView } from "../../src/core/scheduler/current.js";
-import { assessServices } from "../../src/core/services/assessment.js";
+import { currentView } from "../../src/core/resources/scheduler/current.js";
 import type { Machine } from "../world/machine.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";

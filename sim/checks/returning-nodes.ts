@@ -7,13 +7,13 @@
 
 import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
 import { hasJoined } from "../../src/core/client/join-progress.js";
-import { quorumForSize } from "../../src/core/joining/admission.js";
-import { memberNames } from "../../src/core/membership/view.js";
+import { quorumForSize } from "../../src/core/cluster/joining/admission.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../src/core/cluster/quorum/membership-edits.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { applyMembershipEdits, type MembershipEdit } from "../../src/core/quorum/membership-edits.js";
 import type { Fault } from "../faults/fault.js";
 import { directedPairs, type FaultInjector } from "../faults/injector.js";
 import { Random } from "../random.js";

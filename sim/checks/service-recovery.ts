@@ -2,7 +2,7 @@
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../src/core/cib/options/changes.js";
-import { NEW_CLUSTER_PROPERTIES } from "../../src/core/joining/initial-configuration.js";
+import { NEW_CLUSTER_PROPERTIES } from "../../src/core/cluster/joining/initial-configuration.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";

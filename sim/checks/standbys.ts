@@ -6,11 +6,11 @@
  * docs/internals/service-health.md, and a difference stops nothing.
  */
 import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
+import type { NodeLoss } from "../../src/core/health/forecast/node-loss.js";
+import { comparisonOf, confirmedDifferences } from "../../src/core/health/forecast/standbys.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
-import { currentView } from "../../src/core/scheduler/current.js";
-import type { NodeLoss } from "../../src/core/services/node-loss.js";
-import { comparisonOf, confirmedDifferences } from "../../src/core/services/standbys.js";
+import { currentView } from "../../src/core/resources/scheduler/current.js";
 import { Random } from "../random.js";
 import { commandRequest } from "../scenario/commands.js";
 import type { Damage } from "../world/ports.js";

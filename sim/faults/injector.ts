@@ -6,10 +6,10 @@
  * repair a link that another has cut.
  */
 import { compareVersions } from "../../src/core/cib/revisions/revision.js";
+import type { MembershipEdit } from "../../src/core/cluster/quorum/membership-edits.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { assertNever } from "../../src/core/model/invariant.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { MembershipEdit } from "../../src/core/quorum/membership-edits.js";
 import { dcStates } from "../checks/convergence.js";
 import type { Disk } from "../world/disk.js";
 import type { EtcdSnapshot } from "../world/etcd-store.js";

@@ -1,6 +1,7 @@
 /** Draws the configuration of a seed as crm lines: fencing, properties, resources and constraints. */
-import { minWatchdogTimeout } from "../../src/core/fencing/watchdog.js";
+
 import type { ResourceId } from "../../src/core/model/names.js";
+import { minWatchdogTimeout } from "../../src/core/resources/fencing/watchdog.js";
 import type { Random } from "../random.js";
 import type { DrawnCluster, Fencing } from "./cluster.js";
 

@@ -1,7 +1,7 @@
 /** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
 import { type Configuration, primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
 import type { SetupKind } from "../../src/core/cib/setups/setup-owner.js";
-import { initialConfiguration } from "../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../src/core/cluster/joining/initial-configuration.js";
 import { crmStatements } from "../../src/formats/crm/printer.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup, type SetupValues } from "../../src/formats/setups/options.js";

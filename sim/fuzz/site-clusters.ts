@@ -1,8 +1,8 @@
 /** Derives the sites of a seed: two or three clusters with the same configuration, which share one automatic ticket. */
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership/membership-config.js";
-import { minWatchdogTimeout } from "../../src/core/fencing/watchdog.js";
 import type { Millis } from "../../src/core/model/duration.js";
+import { minWatchdogTimeout } from "../../src/core/resources/fencing/watchdog.js";
 import { Random } from "../random.js";
 import { readConfiguration } from "../scenario/configuration-text.js";
 import type { WorldOptions } from "../world/options.js";

@@ -5,7 +5,7 @@
 
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import type { Millis } from "../../src/core/model/duration.js";
-import { recoveryBoundMs } from "../../src/core/tickets/timing.js";
+import { recoveryBoundMs } from "../../src/core/resources/tickets/timing.js";
 import { convergenceProblems, dcStates, membershipProblems } from "../checks/convergence.js";
 import { catchViolation, Violation } from "../checks/violation.js";
 import type { Fault } from "../faults/fault.js";

@@ -4,7 +4,7 @@ import { formatEntryId, type JournalEntry } from "../../src/core/journal/entry.j
 import type { DispatchedAction, JournalEvent } from "../../src/core/journal/event.js";
 import { assertNever } from "../../src/core/model/invariant.js";
 import { storedText, type TraceFields } from "../../src/core/model/trace.js";
-import { changeCode } from "../../src/core/scheduler/graph.js";
+import { changeCode } from "../../src/core/resources/scheduler/graph.js";
 import type { TraceFormatter } from "../trace-log.js";
 
 /** Returns `1@alpha/4 alpha ordered actions=start:db@gamma <- 1@alpha/3`; the arrow points to the causing entry. */

@@ -1,5 +1,5 @@
 /** The `provider` verb of scenarios; see verbs.ts. */
-import type { DriverOperation } from "../../src/core/providers/driver.js";
+import type { DriverOperation } from "../../src/core/addresses/providers/driver.js";
 import { API_CONDITIONS, type Destination, describeDestination, type Lag } from "../world/provider.js";
 import type { World } from "../world/world.js";
 import { requireDuration } from "./scenario.js";

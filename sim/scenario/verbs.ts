@@ -145,12 +145,12 @@ import { nodeIdsByName, type QuorumOptions } from "../../src/core/cib/membership
 import { QUORUM_OPTIONS, readQuorumOptions } from "../../src/core/cib/options/quorum-options.js";
 import { buildHistory, findOrphans } from "../../src/core/cib/revisions/history.js";
 import { formatVersion } from "../../src/core/cib/revisions/revision.js";
-import { memberNames } from "../../src/core/membership/view.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../src/core/model/names.js";
 import { SHORTAGES } from "../../src/core/model/shortage.js";
 import { storedText } from "../../src/core/model/trace.js";
-import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
+import { currentView, instanceViews } from "../../src/core/resources/scheduler/current.js";
 import { checkAssessment } from "../checks/assessment.js";
 import { checkAvailability } from "../checks/availability.js";
 import { checkCables } from "../checks/cables.js";

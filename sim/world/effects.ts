@@ -3,20 +3,18 @@
  * its daemon has exited.
  */
 
-import { ATTEMPT_TIMEOUT_MS } from "../../src/core/address-probe/tasks.js";
 import type { AlertRun } from "../../src/core/alerts/alert-runs.js";
 import { implementsLease } from "../../src/core/cib/agent-traits.js";
 import type { CheckResult } from "../../src/core/cib/health/check-results.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
-import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
-import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
-import { memberNames } from "../../src/core/membership/view.js";
+import type { Heartbeat } from "../../src/core/cluster/membership/heartbeat.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
+import { ATTEMPT_TIMEOUT_MS } from "../../src/core/health/probe/tasks.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
 import { publicText } from "../../src/core/model/public-text.js";
 import { describeNotRun, type Shortage } from "../../src/core/model/shortage.js";
 import { sameViewId } from "../../src/core/model/view-id.js";
-import { runSchedulerJob } from "../../src/core/planner/scheduler-job.js";
 import type { Announcement, Endpoint } from "../../src/core/protocol/announcement.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type {
@@ -28,6 +26,8 @@ import type {
 } from "../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS } from "../../src/core/protocol/preflight.js";
+import type { FenceAgentSpec } from "../../src/core/resources/fencing/agent-call.js";
+import { runSchedulerJob } from "../../src/core/resources/planner/scheduler-job.js";
 import { announcementCodec, heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
 import { Violation } from "../checks/violation.js";
 import type { Clients } from "./clients.js";

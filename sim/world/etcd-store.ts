@@ -9,7 +9,7 @@ import type {
   EtcdRequest,
   EtcdResult,
   EtcdSuccess,
-} from "../../src/core/etcd/messages.js";
+} from "../../src/core/cluster/etcd/messages.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { EventQueue } from "../event-queue.js";
 

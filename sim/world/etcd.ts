@@ -4,7 +4,7 @@
  * A request and its response are delayed independently, so requests can overtake each other. A request that has timed
  * out may still be applied.
  */
-import type { EtcdFailure, EtcdRequest, EtcdResult } from "../../src/core/etcd/messages.js";
+import type { EtcdFailure, EtcdRequest, EtcdResult } from "../../src/core/cluster/etcd/messages.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { EventQueue } from "../event-queue.js";

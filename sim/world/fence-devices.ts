@@ -7,9 +7,9 @@
  */
 
 import type { FenceAgentProfile, FenceAgentReport } from "../../src/core/cib/health/fence-agents.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../src/core/resources/fencing/agent-call.js";
 import type { EventQueue } from "../event-queue.js";
 
 export interface DeviceBehaviour {

@@ -14,6 +14,7 @@ import type { Values } from "../../src/core/cib/configuration.js";
 import { linkTarget } from "../../src/core/cib/files/links.js";
 import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
 import { isHaproxy } from "../../src/core/cib/health/server-states.js";
+import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/health/survey/survey.js";
 import { primitiveId, type ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
@@ -24,7 +25,6 @@ import type {
   ProxyInputs,
   ReloadScope,
 } from "../../src/core/protocol/file-tasks.js";
-import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/survey/survey.js";
 import { chunkOf, contentHash, toNodeFile } from "../../src/formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../src/formats/managed-files/template.js";
 import { Violation } from "../checks/violation.js";

@@ -1,7 +1,11 @@
 /** The steps of `crm cluster token` and `crm cluster join` that happen outside the core. */
 
 import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
-import { DEFAULT_TOKEN_TTL_MS, type JoiningNode, membershipAfterJoin } from "../../src/core/joining/admission.js";
+import {
+  DEFAULT_TOKEN_TTL_MS,
+  type JoiningNode,
+  membershipAfterJoin,
+} from "../../src/core/cluster/joining/admission.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState, CredentialChange } from "../../src/core/protocol/client-api.js";
 import type { FileContent } from "../../src/core/protocol/host-io.js";

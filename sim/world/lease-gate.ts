@@ -6,7 +6,7 @@
  * - `flushed`: the rules have been removed, so every address answers.
  */
 
-import { GATE_MARGIN_MS } from "../../src/core/lease/timing.js";
+import { GATE_MARGIN_MS } from "../../src/core/cluster/lease/timing.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ResourceId } from "../../src/core/model/names.js";

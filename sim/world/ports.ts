@@ -1,19 +1,19 @@
 /** The ports behind the service addresses, as the address probe finds them. */
 
-import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../../src/core/address-probe/tasks.js";
 import { isHaproxy } from "../../src/core/cib/health/server-states.js";
-import type { NodeName } from "../../src/core/model/names.js";
-import { publicText } from "../../src/core/model/public-text.js";
-import { pick } from "../../src/core/model/records.js";
-import type { HostTask } from "../../src/core/protocol/host-tasks.js";
+import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../../src/core/health/probe/tasks.js";
 import type {
   FirewallResult,
   FirewallTest,
   NodeSurvey,
   NodeSurveyRequest,
   ServiceGroup,
-} from "../../src/core/survey/node-survey.js";
-import { EMPTY_SURVEY, type Offer } from "../../src/core/survey/survey.js";
+} from "../../src/core/health/survey/node-survey.js";
+import { EMPTY_SURVEY, type Offer } from "../../src/core/health/survey/survey.js";
+import type { NodeName } from "../../src/core/model/names.js";
+import { publicText } from "../../src/core/model/public-text.js";
+import { pick } from "../../src/core/model/records.js";
+import type { HostTask } from "../../src/core/protocol/host-tasks.js";
 import type { Files } from "./files.js";
 import type { Destination } from "./provider.js";
 

@@ -1,5 +1,5 @@
 /** The simulated test of a membership change. Addresses exist only here: the network connects nodes by name. */
-import { type EtcdTest, findTestProblem, testRequest } from "../../src/core/etcd/connection-test.js";
+import { type EtcdTest, findTestProblem, testRequest } from "../../src/core/cluster/etcd/connection-test.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { ETCD_TEST_TIMEOUT_MS, type Preflight } from "../../src/core/protocol/preflight.js";
 import type { WorldState } from "./state.js";

@@ -4,15 +4,16 @@
  * A call takes effect some time after it was accepted, even if its caller has died by then. Faults of the API do not
  * affect the delivery of packets.
  */
-import type { Millis } from "../../src/core/model/duration.js";
-import type { NodeName } from "../../src/core/model/names.js";
+
 import {
   combineResults,
   DRIVER_TIMEOUTS_MS,
   type DriverCall,
   type DriverOperation,
   type DriverResult,
-} from "../../src/core/providers/driver.js";
+} from "../../src/core/addresses/providers/driver.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
 import type { EventQueue } from "../event-queue.js";
 import type { TraceLine } from "../trace-log.js";
 import type { Machine } from "./machine.js";

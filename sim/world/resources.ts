@@ -16,11 +16,11 @@
  * address follows `routed-vip` and `provider-vip`: `migrate_from` adds it, and it stays on the source until the stop.
  */
 
+import { MAY_RESUME, resumableStopAttribute } from "../../src/core/addresses/handover/resumable-stop.js";
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
 import { isAddressAgent, isRoutedAddress, mayBeUnit, traitsOf } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
-import { MAY_RESUME, resumableStopAttribute } from "../../src/core/handover/resumable-stop.js";
-import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
+import { AGENT_WAIT_MS } from "../../src/core/cluster/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../src/core/model/ocf.js";

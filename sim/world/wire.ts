@@ -1,6 +1,7 @@
 /** The production codec inside the simulator: a receiver gets what it would decode from the sender's bytes. */
+
+import type { WitnessRequest, WitnessResponse } from "../../src/core/cluster/witness/messages.js";
 import type { Request, Response } from "../../src/core/protocol/client-api.js";
-import type { WitnessRequest, WitnessResponse } from "../../src/core/witness/messages.js";
 import {
   clientFrameCodec,
   type MessageCodec,

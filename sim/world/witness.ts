@@ -8,14 +8,14 @@
  */
 
 import type { WitnessOptions } from "../../src/core/cib/membership/membership-config.js";
-import { memberNames } from "../../src/core/membership/view.js";
+import { memberNames } from "../../src/core/cluster/membership/view.js";
+import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../src/core/cluster/witness/arbiter.js";
+import type { WitnessRequest, WitnessResponse } from "../../src/core/cluster/witness/messages.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { TraceEvent } from "../../src/core/model/trace.js";
 import { formatViewId } from "../../src/core/model/view-id.js";
 import type { WitnessQueryOutcome } from "../../src/core/protocol/host-io.js";
-import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../src/core/witness/arbiter.js";
-import type { WitnessRequest, WitnessResponse } from "../../src/core/witness/messages.js";
 import type { EventQueue } from "../event-queue.js";
 import type { Endpoint } from "./network.js";
 import { transmitWitnessRequest, transmitWitnessResponse } from "./wire.js";

@@ -6,7 +6,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
-import { type JoiningNode, NEW_TOKEN_HINT } from "../core/joining/admission.js";
+import { type JoiningNode, NEW_TOKEN_HINT } from "../core/cluster/joining/admission.js";
 import type { JoinFrame, JoinToken } from "../wire/codecs/join.js";
 import { readFirstFrame } from "../wire/first-frame.js";
 import { PROTOCOL } from "../wire/frames.js";

@@ -5,7 +5,7 @@
 import * as z from "zod/mini";
 import { migrateSavedStatus } from "../core/cib/migrations/saved-status.js";
 import type { JournalEntry } from "../core/journal/entry.js";
-import type { ScheduleInput } from "../core/scheduler/input.js";
+import type { ScheduleInput } from "../core/resources/scheduler/input.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
 import { configuration } from "../wire/codecs/configuration.js";
 import { deletion } from "../wire/codecs/deletion.js";

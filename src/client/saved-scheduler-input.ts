@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import type { ScheduleInput } from "../core/scheduler/input.js";
+import type { ScheduleInput } from "../core/resources/scheduler/input.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../wire/frames.js";
 import { socketPath } from "./cluster-client.js";
 

@@ -10,7 +10,7 @@ import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { AddressRepair } from "../core/cib/membership/address-repair.js";
 import { inputWithSecrets } from "../core/client/scheduler-input.js";
-import { memberNames } from "../core/membership/view.js";
+import { memberNames } from "../core/cluster/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeFileReport, NodeSettings } from "../core/protocol/host-io.js";

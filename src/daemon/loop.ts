@@ -2,7 +2,7 @@ import type { VerdictLog } from "../core/alerts/verdict-log.js";
 import { verdictRecipients } from "../core/alerts/verdict-runs.js";
 import type { Credentials, Keyring } from "../core/cib/membership/credentials.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revisions/revision.js";
-import type { ComparedCluster } from "../core/joining/file-drift.js";
+import type { ComparedCluster } from "../core/cluster/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { Now, Step } from "../core/model/step.js";

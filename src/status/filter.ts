@@ -7,7 +7,12 @@
 
 import type { Configuration } from "../core/cib/configuration.js";
 import { expandResourceName } from "../core/cib/setups/resource-names.js";
-import { type InstanceView, instanceViews, type NodeView, type ResourceView } from "../core/scheduler/current.js";
+import {
+  type InstanceView,
+  instanceViews,
+  type NodeView,
+  type ResourceView,
+} from "../core/resources/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { BaseStatusModel } from "./model.js";
 

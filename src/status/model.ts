@@ -12,8 +12,8 @@ import { inputWithoutSecrets } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { checkedView } from "../core/scheduler/checked-view.js";
-import { type ClusterView, currentView } from "../core/scheduler/current.js";
+import { checkedView } from "../core/resources/scheduler/checked-view.js";
+import { type ClusterView, currentView } from "../core/resources/scheduler/current.js";
 
 /** Enough to list nodes, resources, attributes and fail counts. `crm_simulate` has no daemon, and so no `state`. */
 export interface BaseStatusModel {

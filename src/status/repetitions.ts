@@ -1,5 +1,5 @@
 /** Keeps one event that affects many services from filling a screen, where it would hide any other. */
-import { listNames } from "../core/services/faults.js";
+import { listNames } from "../core/health/forecast/faults.js";
 
 const MAX_REPETITIONS = 5;
 

@@ -1,7 +1,7 @@
 /** The actions offered for the selected row. Each is a `crm` command, so the screen needs no logic for them. */
 
 import { nameInCommand } from "../core/cib/setups/resource-names.js";
-import { backendArguments } from "../core/services/backend-command.js";
+import { backendArguments } from "../core/health/forecast/backend-command.js";
 import { nodeActions, resourceActions } from "../status/actions.js";
 import type { StatusModel } from "../status/model.js";
 import type { ServerRow } from "../status/overview/overview.js";

@@ -1,11 +1,11 @@
-/** Countdowns for leased addresses (core/lease) that a lost node may still hold, with the node that will take over. */
+/** Countdowns for leased addresses (core/cluster/lease) that a lost node may still hold, with the node that will take over. */
 
 import type { LeaseStatus } from "../core/cib/status.js";
 import { inputWithoutSecrets } from "../core/client/scheduler-input.js";
 import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { instanceViews } from "../core/scheduler/current.js";
-import { type Placement, schedule } from "../core/scheduler/schedule.js";
+import { instanceViews } from "../core/resources/scheduler/current.js";
+import { type Placement, schedule } from "../core/resources/scheduler/schedule.js";
 import { isUnreachable } from "../status/cluster/membership.js";
 import type { StatusModel } from "../status/model.js";
 

@@ -3,7 +3,7 @@
 import { primitiveId } from "../core/model/names.js";
 import { formatScore } from "../core/model/score.js";
 import type { CurrentTraffic } from "../core/protocol/traffic.js";
-import { instanceViews } from "../core/scheduler/current.js";
+import { instanceViews } from "../core/resources/scheduler/current.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import { filterResources, isNodeShown } from "../status/filter.js";
 import { describeResult } from "../status/health/checks.js";

@@ -1,10 +1,10 @@
 /** Health endpoints for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
 
+import { describeFaults } from "../core/health/forecast/fault-texts.js";
+import { faultsOn, isFatal } from "../core/health/forecast/faults.js";
 import { primitiveId } from "../core/model/names.js";
-import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
-import { findServices, type ServicePart } from "../core/scheduler/services.js";
-import { describeFaults } from "../core/services/fault-texts.js";
-import { faultsOn, isFatal } from "../core/services/faults.js";
+import type { ActiveView, InstanceView, ResourceView } from "../core/resources/scheduler/current.js";
+import { findServices, type ServicePart } from "../core/resources/scheduler/services.js";
 import { mayRunResources, usesAvailabilityMode } from "../status/cluster/two-node.js";
 import type { StatusModel } from "../status/model.js";
 

@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { EMPTY_SURVEY, type Survey, type SurveyedPort } from "../../src/core/health/survey/survey.js";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
-import { EMPTY_SURVEY, type Survey, type SurveyedPort } from "../../src/core/survey/survey.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { checkHealth } from "../../src/status/problems/summary.js";
 import { openFixture } from "./support/cluster-fixture.js";

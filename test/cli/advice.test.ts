@@ -7,8 +7,8 @@ import { DIFFERENCE_KINDS } from "../../src/core/cib/health/comparisons.js";
 import { NO_CONDITIONS } from "../../src/core/cib/health/conditions.js";
 import { PROBE_CAUSES } from "../../src/core/cib/health/probe-results.js";
 import type { NodeStatus } from "../../src/core/cib/status.js";
+import { adviseOnDifference, adviseOnProbe } from "../../src/core/health/forecast/fault-texts.js";
 import { publicText } from "../../src/core/model/public-text.js";
-import { adviseOnDifference, adviseOnProbe } from "../../src/core/services/fault-texts.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview/overview.js";
 import {

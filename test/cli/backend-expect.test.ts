@@ -8,7 +8,7 @@ import { reviewBackends } from "../../src/cli/crm/setup/backends.js";
 import { Session } from "../../src/cli/operations/session.js";
 import { formatExpectations } from "../../src/core/cib/health/backend-expectations.js";
 import { expectationsOf } from "../../src/core/cib/health/backend-states.js";
-import { describeRevivedBackends } from "../../src/core/services/backend-advice.js";
+import { describeRevivedBackends } from "../../src/core/health/forecast/backend-advice.js";
 import { openFixture } from "./support/cluster-fixture.js";
 
 const { cluster, runner, crm } = await openFixture("property cluster-name=sim");

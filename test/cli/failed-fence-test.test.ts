@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { whyFencingFails } from "../../src/core/services/fence-devices.js";
+import { whyFencingFails } from "../../src/core/health/forecast/fence-devices.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { checkHealth } from "../../src/status/problems/summary.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";

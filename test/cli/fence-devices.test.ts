@@ -4,8 +4,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../src/core/resources/fencing/agent-call.js";
 import { AS_ROOT } from "./support/provider-cluster.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { chmodSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { activeNodeNames } from "../../src/core/scheduler/current.js";
+import { activeNodeNames } from "../../src/core/resources/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { statusJson } from "../../src/status/json/json.js";
 import { buildStatusModel } from "../../src/status/model.js";

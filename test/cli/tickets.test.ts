@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { before, test } from "node:test";
 import { additionalAccess } from "../../src/core/access/required-access.js";
 import { REVOKED_TICKET, type TicketArbitration, type TicketChange } from "../../src/core/cib/tickets.js";
-import { activeNodeNames } from "../../src/core/scheduler/current.js";
+import { activeNodeNames } from "../../src/core/resources/scheduler/current.js";
 import { statusJson } from "../../src/status/json/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview/overview.js";

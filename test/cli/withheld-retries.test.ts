@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../src/core/change/undo-cleanup.js";
 import { inputWithSecrets } from "../../src/core/client/scheduler-input.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { runScheduler } from "../../src/core/scheduler/pipeline.js";
+import { runScheduler } from "../../src/core/resources/scheduler/pipeline.js";
 import { stateOf } from "../unit/core/change/watch-states.js";
 import { clusterState, member, NOW, primitive, record, stopped } from "../unit/status/cluster-states.js";
 import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
+import type { HandoverState } from "../../src/core/addresses/handover/state.js";
 import type { AddressRepair } from "../../src/core/cib/membership/address-repair.js";
-import type { HandoverState } from "../../src/core/handover/state.js";
 import type { Announcement } from "../../src/core/protocol/announcement.js";
 import { eventually } from "../lab/support/eventually.js";
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
 import { chooseTime } from "../../src/cli/operations/simulation/simulation.js";
 import { readSource } from "../../src/cli/operations/simulation/source.js";
-import { assertConverges } from "../unit/core/scheduler/convergence.js";
+import { assertConverges } from "../unit/core/resources/scheduler/convergence.js";
 import { inputPath, isSupported, SUITE, skipWithoutSuite, suiteCases } from "./suite.js";
 
 const cases = suiteCases()?.filter(isSupported);

@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { Writable } from "node:stream";
 import { Random } from "../../sim/random.js";
-import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
+import type { Heartbeat } from "../../src/core/cluster/membership/heartbeat.js";
 import { HeartbeatLink } from "../../src/daemon/links/heartbeat-link.js";
 import { HeartbeatReader } from "../../src/daemon/links/heartbeat-reader.js";
 import { HeartbeatSealer, type SealSettings } from "../../src/daemon/links/heartbeat-seal.js";

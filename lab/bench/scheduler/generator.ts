@@ -6,8 +6,8 @@
  * Constraints are locations, colocations and orders in equal parts; half of the colocations and orders are mandatory.
  * They refer only to earlier resources, so they form no cycle.
  */
-import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import type { TransitionGraph } from "../../../src/core/resources/scheduler/graph.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { historyXml } from "./history.js";
 

@@ -1,5 +1,5 @@
 /** Writes the operation history that Pacemaker would keep after executing a transition graph. */
-import type { ResourceAction, TransitionGraph } from "../../../src/core/scheduler/graph.js";
+import type { ResourceAction, TransitionGraph } from "../../../src/core/resources/scheduler/graph.js";
 
 const TRANSITION_OWNER = "5f0c7a52-3b1e-4d8a-9c64-0e2d7b9a1f36";
 

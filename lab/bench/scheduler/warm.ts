@@ -1,6 +1,6 @@
 /** Times the scheduler as a daemon runs it: without process start-up or parsing, and after JIT warm-up. */
 import { readFileSync } from "node:fs";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { summarize } from "../series.js";
 import { TIME_LIMIT_MS } from "./rounds.js";

@@ -3,7 +3,7 @@
 import { OverriddenOptionError } from "../../core/cib/options/changes.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
+import { UnsupportedConfigurationError } from "../../core/resources/scheduler/resolve/unsupported.js";
 import { nameLookalike } from "../../formats/common/lookalikes.js";
 import { ExitCode, refusalExitCode } from "./exit-codes.js";
 

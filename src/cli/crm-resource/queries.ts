@@ -3,7 +3,7 @@
 import { allResources } from "../../core/cib/configuration.js";
 import { obscureSecrets } from "../../core/cib/secrets/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
+import { type InstanceView, instanceViews } from "../../core/resources/scheduler/current.js";
 import { printResource } from "../../formats/cib-xml/print-resources.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";

@@ -2,19 +2,19 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord } from "../../core/cib/status.js";
-import { lastPassedTest } from "../../core/fencing/passed-tests.js";
+import { formatDuration, parseDuration } from "../../core/model/duration.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { lastPassedTest } from "../../core/resources/fencing/passed-tests.js";
 import {
   DEVICE_PROBLEMS,
   describeDisabled,
   deviceProblemCause,
   deviceProblems,
   fencingPlan,
-} from "../../core/fencing/plan.js";
-import { findFailedQuery, findFailedTest } from "../../core/fencing/summary.js";
-import { formatDuration, parseDuration } from "../../core/model/duration.js";
-import { type NodeName, sortedKeys } from "../../core/model/names.js";
-import { shellQuote } from "../../core/model/shell.js";
-import type { ClusterState } from "../../core/protocol/client-api.js";
+} from "../../core/resources/fencing/plan.js";
+import { findFailedQuery, findFailedTest } from "../../core/resources/fencing/summary.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, commandFailed, unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

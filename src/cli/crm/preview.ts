@@ -4,7 +4,7 @@
  */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import type { ExplainedRun } from "../../core/scheduler/explain/context.js";
+import type { ExplainedRun } from "../../core/resources/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { reportIssues } from "../operations/configuration-issues.js";
@@ -20,7 +20,7 @@ export async function verify({ args, session }: Invocation): Promise<number> {
   const issues = await reportIssues(session, state);
   const run = await scheduleCurrentState(state);
   if (args[0] === "scores") {
-    const { scoreLines } = await import("../../core/scheduler/explain/scores.js");
+    const { scoreLines } = await import("../../core/resources/scheduler/explain/scores.js");
     session.print(scoreLines(run));
   }
   session.print(await formatPlannedActions(run));
@@ -35,8 +35,8 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
   if (Object.values(nodes).every(({ length }) => length === 0))
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   const [{ applyNodeEvents }, { runScheduler }, { inputWithSecrets }] = await Promise.all([
-    import("../../core/services/node-events.js"),
-    import("../../core/scheduler/pipeline.js"),
+    import("../../core/health/forecast/node-events.js"),
+    import("../../core/resources/scheduler/pipeline.js"),
     import("../../core/client/scheduler-input.js"),
   ]);
   const input = applyNodeEvents(inputWithSecrets(state, Date.now()), state, nodes);
@@ -59,7 +59,7 @@ async function describeLoss(state: ClusterState, node: string): Promise<string[]
   const [{ assessmentOf, risksOfLosing }, { buildStatusModel }, { describeRisk, isFatalLoss }] = await Promise.all([
     import("../../status/health/assessment.js"),
     import("../../status/model.js"),
-    import("../../core/services/node-loss.js"),
+    import("../../core/health/forecast/node-loss.js"),
   ]);
   return risksOfLosing(node, assessmentOf(buildStatusModel(state, Date.now()))).map((loss) => {
     const { id, outcome } = loss;
@@ -71,7 +71,7 @@ async function describeLoss(state: ClusterState, node: string): Promise<string[]
 }
 
 async function formatPlannedActions(run: ExplainedRun): Promise<readonly string[]> {
-  const { transitionSummary } = await import("../../core/scheduler/explain/summary.js");
+  const { transitionSummary } = await import("../../core/resources/scheduler/explain/summary.js");
   const lines = transitionSummary(run, { why: true });
   return lines.length === 0 ? ["The cluster would take no action."] : ["Planned actions:", ...lines];
 }

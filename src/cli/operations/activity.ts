@@ -3,9 +3,9 @@
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { activityInJournal } from "../../core/client/journal-activity.js";
-import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
 import type { Activity, PlannedOperation } from "../../core/protocol/activity.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { isAvailabilityMode } from "../../core/resources/fencing/availability-mode.js";
 import { asCommandError, ignoring } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import { awaitedDrains } from "./drain-progress.js";

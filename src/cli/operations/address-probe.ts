@@ -1,13 +1,23 @@
 /** Runs one round of the address probe on request, for `crm why` and for changes. Only root may do that. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { traitsOf } from "../../core/cib/agent-traits.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import {
+  includesEndpoint,
+  includesPort,
+  type ProbedPort,
+  type ProbeFailure,
+} from "../../core/cib/health/probe-results.js";
+import type { ServiceAssessment } from "../../core/health/forecast/assessment.js";
+import { portCommand } from "../../core/health/forecast/fault-texts.js";
 import {
   judgeAttempts,
   judgeInspection,
   lacksUdpListener,
   possibleProbers,
   withoutIsolatedFailures,
-} from "../../core/address-probe/judge.js";
+} from "../../core/health/probe/judge.js";
 import {
   candidatePorts,
   expectedPorts,
@@ -18,26 +28,16 @@ import {
   type ProbePlan,
   planAddressProbes,
   portRequest,
-} from "../../core/address-probe/plan.js";
-import { toSurveyed } from "../../core/address-probe/service.js";
-import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
-import { traitsOf } from "../../core/cib/agent-traits.js";
-import type { Configuration } from "../../core/cib/configuration.js";
-import {
-  includesEndpoint,
-  includesPort,
-  type ProbedPort,
-  type ProbeFailure,
-} from "../../core/cib/health/probe-results.js";
+} from "../../core/health/probe/plan.js";
+import { toSurveyed } from "../../core/health/probe/service.js";
+import type { Inspection, PortAttempt, PortRequest } from "../../core/health/probe/tasks.js";
+import type { Survey, SurveyRequest } from "../../core/health/survey/survey.js";
 import { at } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { memoize } from "../../core/model/records.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import { findServices } from "../../core/scheduler/services.js";
-import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { portCommand } from "../../core/services/fault-texts.js";
-import type { Survey, SurveyRequest } from "../../core/survey/survey.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
+import { findServices } from "../../core/resources/scheduler/services.js";
 import { describePorts, probeResultOf } from "../../status/health/address-probe.js";
 import type { StatusModel } from "../../status/model.js";
 import { CommandError, ignoring } from "../common/command-error.js";

@@ -5,7 +5,7 @@ import type { AlertTestResult } from "../../core/alerts/failures.js";
 import { NAMED_AGENTS } from "../../core/cib/alert-agents.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { findAlertServiceProblems } from "../../core/cib/validation/alerts.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import { shellLine } from "../../core/model/shell.js";
 import { commandFailed, noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -2,16 +2,16 @@
 
 import { describeMissingVotes } from "../../core/client/missing-votes.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { fullText } from "../../core/scheduler/explain/context.js";
-import type { Paragraph } from "../../core/scheduler/explain/explain.js";
-import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
+import { fullText } from "../../core/resources/scheduler/explain/context.js";
+import type { Paragraph } from "../../core/resources/scheduler/explain/explain.js";
+import type { SchedulerRun } from "../../core/resources/scheduler/pipeline.js";
 import { textElement } from "../../formats/xml/element.js";
 import type { CommandOutput } from "../common/output.js";
 import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */
 export async function explainResources(state: ClusterState, id?: string, nodeName?: string): Promise<CommandOutput> {
-  const { explainState, explainNode } = await import("../../core/scheduler/explain/explain.js");
+  const { explainState, explainNode } = await import("../../core/resources/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
   const node = nodeName === undefined ? undefined : requireNode(state, nodeName);
   const resources =
@@ -36,7 +36,7 @@ export function missingVotesLines(state: ClusterState): readonly string[] {
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
 export async function scheduleCurrentState(state: ClusterState): Promise<SchedulerRun> {
   const [{ runScheduler }, { inputWithSecrets }] = await Promise.all([
-    import("../../core/scheduler/pipeline.js"),
+    import("../../core/resources/scheduler/pipeline.js"),
     import("../../core/client/scheduler-input.js"),
   ]);
   return runScheduler(inputWithSecrets(state, Date.now()));

@@ -8,7 +8,13 @@ import {
   SECRET_PLACEHOLDER,
   withSecretValues,
 } from "../../core/cib/secrets/secret-values.js";
-import type { FenceAgentResult } from "../../core/fencing/agent-call.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import { formatDuration } from "../../core/model/duration.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import { mapValues } from "../../core/model/records.js";
+import { shellQuote } from "../../core/model/shell.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import type { FenceAgentResult } from "../../core/resources/fencing/agent-call.js";
 import {
   DeclarationError,
   type DeclaredDevice,
@@ -16,8 +22,8 @@ import {
   passwordParameter,
   plugSeparator,
   withHosts,
-} from "../../core/fencing/declaration.js";
-import { fenceDevices, hasAction, reportsPower } from "../../core/fencing/device.js";
+} from "../../core/resources/fencing/declaration.js";
+import { fenceDevices, hasAction, reportsPower } from "../../core/resources/fencing/device.js";
 import {
   buildTrialCall,
   chooseAsker,
@@ -27,15 +33,9 @@ import {
   parseMachines,
   resolvePlugs,
   type TrialAction,
-} from "../../core/fencing/device-trial.js";
-import { controlsOneMachine } from "../../core/fencing/target-parameters.js";
-import { isOff, isValidAnswer } from "../../core/fencing/targets.js";
-import { deepEqual } from "../../core/model/deep-equal.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { type NodeName, sortedKeys } from "../../core/model/names.js";
-import { mapValues } from "../../core/model/records.js";
-import { shellQuote } from "../../core/model/shell.js";
-import type { ClusterState } from "../../core/protocol/client-api.js";
+} from "../../core/resources/fencing/device-trial.js";
+import { controlsOneMachine } from "../../core/resources/fencing/target-parameters.js";
+import { isOff, isValidAnswer } from "../../core/resources/fencing/targets.js";
 import { CommandError, commandFailed, invalidConfiguration } from "../common/command-error.js";
 import type { SessionServices } from "./session-services.js";
 

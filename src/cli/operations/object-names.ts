@@ -9,12 +9,12 @@ import {
 } from "../../core/cib/configuration.js";
 import { expandResourceName, resourceNames, type SetupPart } from "../../core/cib/setups/resource-names.js";
 import { addressesOf, listSetups, type StoredSetup } from "../../core/cib/setups/setups.js";
-import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { at } from "../../core/model/collections.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { type FenceDevice, fenceDevices } from "../../core/resources/fencing/device.js";
 import { type CommandError, noSuchObject, usageError } from "../common/command-error.js";
 
 export function requireNode(state: ClusterState, name: string): NodeName {

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PlacementChange } from "../../core/change/imported-placement.js";
+import type { NodeEvent } from "../../core/health/forecast/node-failures.js";
 import { unlessThrown } from "../../core/model/invariant.js";
-import type { NodeEvent } from "../../core/services/node-failures.js";
 import { CommandError, commandFailed } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 

@@ -3,12 +3,12 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import { describeUnprotectedPair } from "../../core/cib/validation/fencing.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
-import { quorumForSize } from "../../core/joining/admission.js";
+import { quorumForSize } from "../../core/cluster/joining/admission.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../core/cluster/quorum/membership-edits.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { applyMembershipEdits, type MembershipEdit } from "../../core/quorum/membership-edits.js";
-import { tryView } from "../../core/scheduler/checked-view.js";
-import { pairRemedies, protectionOf } from "../../core/scheduler/protection.js";
-import { needsFencing } from "../../core/scheduler/resolve/settings.js";
+import { tryView } from "../../core/resources/scheduler/checked-view.js";
+import { pairRemedies, protectionOf } from "../../core/resources/scheduler/protection.js";
+import { needsFencing } from "../../core/resources/scheduler/resolve/settings.js";
 
 export interface Shrinking {
   /** The given edits, followed by one that turns on `two_node` if the cluster needs it. */

@@ -8,9 +8,9 @@
 import { inputWithSecrets } from "../../core/client/scheduler-input.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { compile } from "../../core/scheduler/compile/compile.js";
-import type { Model } from "../../core/scheduler/compile/model.js";
-import { currentView } from "../../core/scheduler/current.js";
+import { compile } from "../../core/resources/scheduler/compile/compile.js";
+import type { Model } from "../../core/resources/scheduler/compile/model.js";
+import { currentView } from "../../core/resources/scheduler/current.js";
 import { element } from "../../formats/xml/element.js";
 import type { CommandOutput } from "../common/output.js";
 import { requireResource } from "./object-names.js";

@@ -2,7 +2,7 @@
 
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { instanceViews, type ResourceView } from "../../core/resources/scheduler/current.js";
 import { buildStatusModel } from "../../status/model.js";
 import { findResource } from "../../status/resources/resources.js";
 

@@ -1,12 +1,12 @@
 /** Shows and changes the cluster's token, the failure detection timeout. */
 
 import { clusterProperty } from "../../core/cib/options/registry.js";
-import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { parseTiming, steadyTiming, TIMING_PROFILES, TIMING_SYNTAX, type Timing } from "../../core/model/timing.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { isAvailabilityMode } from "../../core/resources/fencing/availability-mode.js";
 import { usageError } from "../common/command-error.js";
 import { waitUntilQuiet } from "./changes/wait.js";
 import type { CommandContext } from "./session.js";

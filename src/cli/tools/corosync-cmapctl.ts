@@ -1,6 +1,6 @@
 /** `corosync-cmapctl`: shows the cluster's settings under corosync's keys. See corosync-cmapctl(8) and cmap_keys(7). */
 import { nodesById } from "../../core/cib/membership/membership-config.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { commandFailed, usageError } from "../common/command-error.js";

@@ -1,6 +1,6 @@
 /** `corosync-quorumtool`: shows the votes and members. See corosync-quorumtool(8). */
 import { nodesById } from "../../core/cib/membership/membership-config.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";

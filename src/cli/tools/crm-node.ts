@@ -1,5 +1,5 @@
 /** `crm_node`: shows node and membership information, and removes nodes. See crm_node(8). */
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../common/command-error.js";

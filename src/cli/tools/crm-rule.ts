@@ -1,7 +1,7 @@
 /** `crm_rule`: tells whether a rule's date condition holds. pcs uses it to hide expired constraints. See crm_rule(8). */
 
 import type { DateCondition, Rule } from "../../core/cib/configuration.js";
-import { dateHolds, periodOf } from "../../core/scheduler/resolve/dates.js";
+import { dateHolds, periodOf } from "../../core/resources/scheduler/resolve/dates.js";
 import { readRule } from "../../formats/cib-xml/attribute-sets.js";
 import { ElementReader } from "../../formats/cib-xml/attribute-values.js";
 import { printCib } from "../../formats/cib-xml/printer.js";

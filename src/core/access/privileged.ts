@@ -7,6 +7,7 @@
  * before and after it, with the conditions under which they apply. Removing or overriding one therefore counts too.
  */
 
+import { FALLBACK_ATTRIBUTE } from "../addresses/handover/reports.js";
 import type { Permission } from "../cib/acl/permission.js";
 import { type CibElement, selects } from "../cib/acl/xpath.js";
 import { ALERT_USER } from "../cib/alert-users.js";
@@ -16,7 +17,6 @@ import { failureAttributeResource } from "../cib/operations/failure-attributes.j
 import { BOOTSTRAP_SET } from "../cib/options/attribute-sets.js";
 import { findOption, type OptionSpec } from "../cib/options/option.js";
 import { CLUSTER_PROPERTIES, NODE_ATTRIBUTES, OPERATION_OPTIONS, RESOURCE_META } from "../cib/options/registry.js";
-import { FALLBACK_ATTRIBUTE } from "../handover/reports.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { suggestSubject } from "./required-access.js";
 import { canReadAll, canWriteCib } from "./rules.js";

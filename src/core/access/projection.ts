@@ -17,16 +17,16 @@ import type { Revision } from "../cib/revisions/revision.js";
 import { OBSCURED } from "../cib/secrets/passwords.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { TicketStatus } from "../cib/tickets.js";
+import type { FaultReport } from "../cluster/membership/faults.js";
 import type { JournalEntry } from "../journal/entry.js";
 import type { CommandSummary, JournalEvent } from "../journal/event.js";
-import type { FaultReport } from "../membership/faults.js";
 import type { Name } from "../model/names.js";
 import { assumePublic, HIDDEN_OUTPUT, type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
 import type { Traffic } from "../protocol/traffic.js";
-import type { SummaryLine } from "../scheduler/graph.js";
+import type { SummaryLine } from "../resources/scheduler/graph.js";
 import { projectFileReport, projectFiles } from "./file-projection.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 

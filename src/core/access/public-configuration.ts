@@ -36,9 +36,9 @@ import {
 } from "../cib/options/registry.js";
 import { OBSCURED } from "../cib/secrets/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secrets/secret-values.js";
-import { SBD_DISKS_PARAMETER } from "../fencing/sbd.js";
 import { assumePublic, type Public } from "../model/public-text.js";
 import { mapValues, memoize, pick } from "../model/records.js";
+import { SBD_DISKS_PARAMETER } from "../resources/fencing/sbd.js";
 
 type ValueFilter = (values: Values) => Public<Values>;
 

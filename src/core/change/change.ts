@@ -10,20 +10,20 @@ import { withRestartRequest } from "../cib/status.js";
 import { applyChanges } from "../cib/status-changes.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { inputWithoutSecrets } from "../client/scheduler-input.js";
-import { memberNames } from "../membership/view.js";
+import { memberNames } from "../cluster/membership/view.js";
+import { withForcedQuorum } from "../cluster/quorum/adaptation.js";
+import { applyMembershipEdits, type MembershipEdit } from "../cluster/quorum/membership-edits.js";
+import { hasQuorumAfter } from "../health/forecast/node-events.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { getOwn } from "../model/records.js";
-import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState, Request } from "../protocol/client-api.js";
-import { withForcedQuorum } from "../quorum/adaptation.js";
-import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
-import { tryView } from "../scheduler/checked-view.js";
-import { planRestartRequest } from "../scheduler/compile/changed-proxies.js";
-import { deletionsBetween } from "../scheduler/deletions.js";
-import { withStatus } from "../scheduler/input.js";
-import { resolveMove } from "../scheduler/move-request.js";
-import { hasQuorumAfter } from "../services/node-events.js";
+import { StatusEditor } from "../resources/planner/status-editor.js";
+import { tryView } from "../resources/scheduler/checked-view.js";
+import { planRestartRequest } from "../resources/scheduler/compile/changed-proxies.js";
+import { deletionsBetween } from "../resources/scheduler/deletions.js";
+import { withStatus } from "../resources/scheduler/input.js";
+import { resolveMove } from "../resources/scheduler/move-request.js";
 
 export type Change =
   | Request

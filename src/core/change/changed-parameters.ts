@@ -1,11 +1,11 @@
-/** Judges the rolling restart with which a proxy takes new parameters (scheduler/compile/changed-proxies.ts). */
+/** Judges the rolling restart with which a proxy takes new parameters (resources/scheduler/compile/changed-proxies.ts). */
 
 import type { ClusterStatus } from "../cib/status.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { SchedulerRun } from "../scheduler/pipeline.js";
-import type { Service } from "../scheduler/services.js";
+import type { SchedulerRun } from "../resources/scheduler/pipeline.js";
+import type { Service } from "../resources/scheduler/services.js";
 
 /**
  * Returns a verdict if the restart of one of the service's proxies is in progress, or has gone wrong since `before`. The

@@ -2,11 +2,11 @@
 import { applyAttempt, type CheckResult } from "../cib/health/check-results.js";
 import { parseCheck } from "../cib/health/check-settings.js";
 import type { ConfiguredCheck } from "../cib/health/checks.js";
+import { withAssumedResults } from "../health/forecast/assumed-results.js";
+import type { TrialFailure } from "../health/forecast/forecast.js";
 import type { ResourceId } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { withAssumedResults } from "../services/assumed-results.js";
-import type { TrialFailure } from "../services/forecast.js";
 
 /** Returns the state in which `checks` pass on every member, except for the `failures`. */
 export function withCheckResults(

@@ -2,7 +2,7 @@
 
 import { formatDuration, type Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { describeProtection, type Protection } from "../scheduler/protection.js";
+import { describeProtection, type Protection } from "../resources/scheduler/protection.js";
 
 /** `stop`: no instance remains. `stop-instances`: some do. `demote`: no promoted instance remains. */
 export type ServiceChange = "start" | "promote" | "reload" | "restart" | "stop" | "stop-instances" | "demote";

@@ -1,9 +1,9 @@
 import { allResources, type Configuration } from "../cib/configuration.js";
 import { addressesOf } from "../cib/setups/setups.js";
+import { activeNodes } from "../health/forecast/forecast.js";
 import type { ResourceId } from "../model/names.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { findServices } from "../scheduler/services.js";
-import { activeNodes } from "../services/forecast.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { findServices } from "../resources/scheduler/services.js";
 
 /** Returns the running services that `after` lacks. A renamed service is not deleted, if it keeps one of its addresses. */
 export function deletedServices(current: ClusterView, after: Configuration): ResourceId[] {

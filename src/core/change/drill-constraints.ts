@@ -11,15 +11,15 @@ import {
   listDrillConstraints,
   wayBack,
 } from "../cib/constraints/drill-constraints.js";
+import { type Forecast, forecast } from "../health/forecast/forecast.js";
+import { locateService } from "../health/forecast/service-location.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { holdersOf } from "../scheduler/move-request.js";
-import type { Service } from "../scheduler/services.js";
-import { type Forecast, forecast } from "../services/forecast.js";
-import { locateService } from "../services/service-location.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { holdersOf } from "../resources/scheduler/move-request.js";
+import type { Service } from "../resources/scheduler/services.js";
 import { withConfiguration } from "./change.js";
 
 /** For how long the constraints outlast a command that is killed. A running drill renews them. */

@@ -1,11 +1,11 @@
 /** Tries the driver of a provider before a change. The agent's own trial never calls it. See docs/internals/changes.md. */
 
+import { type Driver, type DriverResult, driverOf } from "../addresses/providers/driver.js";
 import { providerAddresses, SHIPPED_DRIVERS } from "../cib/addresses/provider-addresses.js";
 import type { Configuration } from "../cib/configuration.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { ResourceId } from "../model/names.js";
-import { type Driver, type DriverResult, driverOf } from "../providers/driver.js";
 
 export interface DriverTrial {
   readonly driver: Driver;

@@ -2,9 +2,9 @@
 import { traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, primitivesOf } from "../cib/configuration.js";
 import { addressesOf, findSetup, listSetups, setupOf } from "../cib/setups/setups.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { findRenamed } from "../scheduler/explain/outages.js";
-import { activeNodes } from "../services/forecast.js";
+import { activeNodes } from "../health/forecast/forecast.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { findRenamed } from "../resources/scheduler/explain/outages.js";
 import type { Consequence } from "./consequence.js";
 
 /**

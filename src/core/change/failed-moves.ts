@@ -5,9 +5,9 @@ import type { ClusterStatus } from "../cib/status.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import { needsPromotion, topLevelNamed } from "../scheduler/compile/context.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { holdersOf, isFailedArrival, type OneShotMove } from "../scheduler/move-request.js";
+import { needsPromotion, topLevelNamed } from "../resources/scheduler/compile/context.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { holdersOf, isFailedArrival, type OneShotMove } from "../resources/scheduler/move-request.js";
 import type { Change } from "./change.js";
 
 /** Returns the cause of the change's failure, or undefined unless it is a move whose arrival has failed since `before`. */

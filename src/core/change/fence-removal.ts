@@ -1,13 +1,13 @@
 /** Decides what the removal of fence devices takes with it, and what it costs the services. */
 import type { Configuration } from "../cib/configuration.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
-import { fenceDevices } from "../fencing/device.js";
-import { findTopologyLevels } from "../fencing/topology.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { currentView } from "../scheduler/current.js";
-import { nodeFencing } from "../scheduler/protection.js";
-import { isHelper } from "../scheduler/services.js";
+import { fenceDevices } from "../resources/fencing/device.js";
+import { findTopologyLevels } from "../resources/fencing/topology.js";
+import { currentView } from "../resources/scheduler/current.js";
+import { nodeFencing } from "../resources/scheduler/protection.js";
+import { isHelper } from "../resources/scheduler/services.js";
 
 export interface LostFencing {
   /** The nodes that nothing can fence any more. */

@@ -2,14 +2,14 @@
 
 import { allResources, type Configuration, primitivesOf, type Resource } from "../cib/configuration.js";
 import { type ConfiguredCheck, findCheck, isNeededBy, listChecks } from "../cib/health/checks.js";
+import { activeNodes, type Forecast, type TrialFailure } from "../health/forecast/forecast.js";
+import { locateService } from "../health/forecast/service-location.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { ClusterView } from "../scheduler/current.js";
-import type { Service } from "../scheduler/services.js";
-import { activeNodes, type Forecast, type TrialFailure } from "../services/forecast.js";
-import { locateService } from "../services/service-location.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import type { Service } from "../resources/scheduler/services.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 

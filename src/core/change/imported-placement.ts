@@ -10,14 +10,14 @@ import { failureAttributeResource } from "../cib/operations/failure-attributes.j
 import { changeUnconditionalSets, type ValueChanges } from "../cib/options/changes.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../cib/status.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { activeNodes, forecast } from "../health/forecast/forecast.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { mapValues } from "../model/records.js";
 import { INFINITY, type Score } from "../model/score.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { type ClusterView, currentView } from "../scheduler/current.js";
-import type { ResourceAction } from "../scheduler/graph.js";
-import { activeNodes, forecast } from "../services/forecast.js";
+import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import type { ResourceAction } from "../resources/scheduler/graph.js";
 
 /** An addition to the configuration that keeps a resource as it is. */
 type Pin =

@@ -3,11 +3,11 @@
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { Model } from "../scheduler/compile/model.js";
-import { isAttributeSet } from "../scheduler/observe/nodes.js";
-import { directDependencies } from "../scheduler/readiness-plan.js";
-import type { Settings } from "../scheduler/resolve/settings.js";
-import { isHelper } from "../scheduler/services.js";
+import type { Model } from "../resources/scheduler/compile/model.js";
+import { isAttributeSet } from "../resources/scheduler/observe/nodes.js";
+import { directDependencies } from "../resources/scheduler/readiness-plan.js";
+import type { Settings } from "../resources/scheduler/resolve/settings.js";
+import { isHelper } from "../resources/scheduler/services.js";
 import { type Change, isPartOf } from "./change.js";
 import type { Consequence } from "./consequence.js";
 

@@ -4,16 +4,16 @@ import { findFile, NO_FILES } from "../cib/files/managed-files.js";
 import { backendId } from "../cib/health/backend-states.js";
 import type { Difference } from "../cib/health/comparisons.js";
 import { withoutOperatingState } from "../cib/operating-state.js";
+import type { ServiceAssessment } from "../health/forecast/assessment.js";
+import { describeFaults } from "../health/forecast/fault-texts.js";
+import { type Fault, faultsOn } from "../health/forecast/faults.js";
+import { comparisonOf, confirmedDifferences, describeLacks } from "../health/forecast/standbys.js";
+import { allowedByNode } from "../health/standbys/plan.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState, RequestOf } from "../protocol/client-api.js";
-import { compile } from "../scheduler/compile/compile.js";
-import { type ClusterView, currentView } from "../scheduler/current.js";
-import type { ObservedNode } from "../scheduler/observe/observation.js";
-import type { ServiceAssessment } from "../services/assessment.js";
-import { describeFaults } from "../services/fault-texts.js";
-import { type Fault, faultsOn } from "../services/faults.js";
-import { comparisonOf, confirmedDifferences, describeLacks } from "../services/standbys.js";
-import { allowedByNode } from "../standbys/plan.js";
+import { compile } from "../resources/scheduler/compile/compile.js";
+import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import type { ObservedNode } from "../resources/scheduler/observe/observation.js";
 
 /** The differences that concern the canary test. It runs on the node itself, so the clients' way there does not matter. */
 const TESTED_ASPECTS: readonly Difference["kind"][] = ["listeners", "backends", "sites", "certificates"];

@@ -1,6 +1,5 @@
 /** Judges a planned move of a probed address, beforehand and on the new holder. See docs/internals/changes.md. */
 
-import { type ProbePlan, planAddressProbes } from "../address-probe/plan.js";
 import { isAddressAgent } from "../cib/agent-traits.js";
 import type { Comparison } from "../cib/health/comparisons.js";
 import {
@@ -10,13 +9,14 @@ import {
   type ProbedPort,
   type ProbeFailure,
 } from "../cib/health/probe-results.js";
+import { adviseOnDifference, describeDifference } from "../health/forecast/fault-texts.js";
+import { listNames } from "../health/forecast/faults.js";
+import { type ProbePlan, planAddressProbes } from "../health/probe/plan.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { findServices, type Service } from "../scheduler/services.js";
-import { adviseOnDifference, describeDifference } from "../services/fault-texts.js";
-import { listNames } from "../services/faults.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { findServices, type Service } from "../resources/scheduler/services.js";
 import type { Consequence } from "./consequence.js";
 
 /** The holder's own probe confirms a failure within about 6 s. */

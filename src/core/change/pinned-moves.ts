@@ -2,14 +2,14 @@
 
 import type { Edit } from "../cib/editing/edits.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { forecast } from "../health/forecast/forecast.js";
 import { at } from "../model/collections.js";
-import { describeDefeat, hasMoved } from "../planner/move-check.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { topLevelNamed } from "../scheduler/compile/context.js";
-import { currentView } from "../scheduler/current.js";
-import { holdersOf, movesPrimary, type OneShotMove } from "../scheduler/move-request.js";
-import { describeSuspension } from "../scheduler/suspension.js";
-import { forecast } from "../services/forecast.js";
+import { describeDefeat, hasMoved } from "../resources/planner/move-check.js";
+import { topLevelNamed } from "../resources/scheduler/compile/context.js";
+import { currentView } from "../resources/scheduler/current.js";
+import { holdersOf, movesPrimary, type OneShotMove } from "../resources/scheduler/move-request.js";
+import { describeSuspension } from "../resources/scheduler/suspension.js";
 import { applyChange } from "./change.js";
 
 /**

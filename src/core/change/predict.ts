@@ -7,17 +7,17 @@
 
 import { findCheck } from "../cib/health/checks.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { type Forecast, forecast, type TrialFailure } from "../health/forecast/forecast.js";
 import { at } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
 import { mapValues } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { assertWithinLimits } from "../scheduler/checked-view.js";
-import { type ClusterView, currentView } from "../scheduler/current.js";
-import { rootId, type Settings } from "../scheduler/resolve/settings.js";
-import { isHelper } from "../scheduler/services.js";
-import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
-import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
+import { assertWithinLimits } from "../resources/scheduler/checked-view.js";
+import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import { rootId, type Settings } from "../resources/scheduler/resolve/settings.js";
+import { isHelper } from "../resources/scheduler/services.js";
+import { repairableFailures, resumedFailures } from "../resources/scheduler/suspended-failures.js";
 import { applyChange, type Change } from "./change.js";
 import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";

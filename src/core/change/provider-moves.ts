@@ -9,11 +9,11 @@ import {
   type Owner,
   providerReport,
 } from "../cib/health/provider-reports.js";
+import { activeNodes } from "../health/forecast/forecast.js";
 import { at } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { activeNodes } from "../services/forecast.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
 import type { Consequence } from "./consequence.js";
 
 /** Enough for a call that times out, and for its repetition. */

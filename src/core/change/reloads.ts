@@ -1,22 +1,22 @@
 /** Predicts which services a rollout or a reload touches. The scheduler sees neither. */
 
-import { planCanary } from "../canary/plan.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../addresses/handover/settings.js";
+import { stopLimitOf } from "../addresses/handover/stop-limit.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import { findReloadTarget } from "../cib/files/file-changes.js";
 import { fileState } from "../cib/files/file-status.js";
 import { findFile, listPaths, NO_FILES } from "../cib/files/managed-files.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../handover/settings.js";
-import { stopLimitOf } from "../handover/stop-limit.js";
-import { memberNames } from "../membership/view.js";
+import { memberNames } from "../cluster/membership/view.js";
+import { planCanary } from "../health/canary/plan.js";
+import { assessServices } from "../health/forecast/assessment.js";
 import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { shellLine } from "../model/shell.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { type ClusterView, currentView } from "../scheduler/current.js";
-import { standbysFirst } from "../scheduler/reload-order.js";
-import type { Service } from "../scheduler/services.js";
-import { assessServices } from "../services/assessment.js";
+import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import { standbysFirst } from "../resources/scheduler/reload-order.js";
+import type { Service } from "../resources/scheduler/services.js";
 import type { Change } from "./change.js";
 import type { Impact } from "./consequence.js";
 import { canWait, describeBrokenStandbys, describeMissingStandbys } from "./missing-standbys.js";

@@ -1,11 +1,12 @@
 /** Finds the services that a change leaves without protection, without a sound node, or unable to fail over. */
+
+import { assessServices, type ServiceAssessment } from "../health/forecast/assessment.js";
+import { isAbsence } from "../health/forecast/faults.js";
+import { type Forecast, locations, type TrialFailure } from "../health/forecast/forecast.js";
+import { describeRisk, isFatalLoss } from "../health/forecast/node-loss.js";
 import type { NodeName } from "../model/names.js";
-import { excludesSecondInstance, protectionOf } from "../scheduler/protection.js";
-import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
-import { assessServices, type ServiceAssessment } from "../services/assessment.js";
-import { isAbsence } from "../services/faults.js";
-import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
-import { describeRisk, isFatalLoss } from "../services/node-loss.js";
+import { excludesSecondInstance, protectionOf } from "../resources/scheduler/protection.js";
+import type { PrimitiveSettings } from "../resources/scheduler/resolve/settings.js";
 import type { Consequence } from "./consequence.js";
 
 /** Every change waits for its review, so it simulates less than the status does. */

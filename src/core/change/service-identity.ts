@@ -1,8 +1,9 @@
 /** Recognizes a service across a change, which may rename or regroup its resources. */
+
+import { assessServices, type ServiceAssessment } from "../health/forecast/assessment.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { findServices, type Service } from "../scheduler/services.js";
-import { assessServices, type ServiceAssessment } from "../services/assessment.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { findServices, type Service } from "../resources/scheduler/services.js";
 import { managedAddresses } from "./trials.js";
 
 /** Returns the services of `next` that continue one that has clients in `state`, whose view is `current`. */

@@ -1,19 +1,19 @@
 /** Reads from a forecast which services start, stop, restart or move. */
 
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../addresses/handover/settings.js";
+import { stopLimitOf } from "../addresses/handover/stop-limit.js";
 import { isAddressAgent, isHelperAgent, isRoutedAddress, traitsOf, waitsForDrain } from "../cib/agent-traits.js";
 import { standbyDrainMs } from "../cib/standby.js";
-import { DEFAULT_DRAIN_TIMEOUT_MS } from "../handover/settings.js";
-import { stopLimitOf } from "../handover/stop-limit.js";
+import { type Forecast, type Location, locations, NOWHERE } from "../health/forecast/forecast.js";
 import { at } from "../model/collections.js";
 import { parseDuration } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
-import type { ClusterView } from "../scheduler/current.js";
-import { summarize } from "../scheduler/explain/summary.js";
-import type { ResourceAction } from "../scheduler/graph.js";
-import { protectionOf } from "../scheduler/protection.js";
-import { directDependencies } from "../scheduler/readiness-plan.js";
-import { isHelper } from "../scheduler/services.js";
-import { type Forecast, type Location, locations, NOWHERE } from "../services/forecast.js";
+import type { ClusterView } from "../resources/scheduler/current.js";
+import { summarize } from "../resources/scheduler/explain/summary.js";
+import type { ResourceAction } from "../resources/scheduler/graph.js";
+import { protectionOf } from "../resources/scheduler/protection.js";
+import { directDependencies } from "../resources/scheduler/readiness-plan.js";
+import { isHelper } from "../resources/scheduler/services.js";
 import type { Consequence, ServiceChange, SessionOutcome } from "./consequence.js";
 
 const LEASE_ENDS =

@@ -11,8 +11,8 @@ import { findSetup, listSetups, setupContaining } from "../cib/setups/setups.js"
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { currentView } from "../scheduler/current.js";
-import { allowsFailover, describeGap, protectionOf } from "../scheduler/protection.js";
+import { currentView } from "../resources/scheduler/current.js";
+import { allowsFailover, describeGap, protectionOf } from "../resources/scheduler/protection.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 import { failuresOf, type TrialResult } from "./trials.js";

@@ -1,8 +1,8 @@
 /** Predicts what the `--drain` of a standby does to the drains that are already running. */
 
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../addresses/handover/settings.js";
 import { standbyDrainMs } from "../cib/standby.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../handover/settings.js";
-import type { Settings } from "../scheduler/resolve/settings.js";
+import type { Settings } from "../resources/scheduler/resolve/settings.js";
 import type { Impact } from "./consequence.js";
 
 /** Returns a consequence for each drain that a new limit ends before its deadline. */

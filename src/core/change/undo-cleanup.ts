@@ -3,10 +3,10 @@
 import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { guardedClones } from "../cib/promotion-guard.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import { locations } from "../health/forecast/forecast.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { currentView } from "../scheduler/current.js";
-import { locations } from "../services/forecast.js";
+import { currentView } from "../resources/scheduler/current.js";
 
 /** The values of `on-fail` with which an administrator asks that a failure is not simply tried again. */
 const LASTING_RESPONSES = ["block", "stop", "standby", "fence"];

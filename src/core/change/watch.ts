@@ -1,6 +1,5 @@
 /** Decides which services a committed change is judged by, and for how long. See docs/internals/changes.md. */
 
-import { planAddressProbes } from "../address-probe/plan.js";
 import { providerAddresses } from "../cib/addresses/provider-addresses.js";
 import type { Configuration } from "../cib/configuration.js";
 import { parseCheck } from "../cib/health/check-settings.js";
@@ -9,13 +8,14 @@ import { differingObjects } from "../cib/objects.js";
 import { withoutOperatingState } from "../cib/operating-state.js";
 import { addressesOf, findSetup, listSetups } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
+import type { ServiceAssessment } from "../health/forecast/assessment.js";
+import { checksOf } from "../health/forecast/faults.js";
+import { planAddressProbes } from "../health/probe/plan.js";
 import type { Millis } from "../model/duration.js";
 import type { ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { type ClusterView, currentView } from "../scheduler/current.js";
-import { findServices, type Service } from "../scheduler/services.js";
-import type { ServiceAssessment } from "../services/assessment.js";
-import { checksOf } from "../services/faults.js";
+import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import { findServices, type Service } from "../resources/scheduler/services.js";
 import { type Consequence, subjectsOf } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 import { unmanagedPrimitives } from "./services.js";

@@ -1,7 +1,8 @@
 /** Decides which ports a change must keep reachable. See docs/internals/changes.md. */
-import { expectedPorts, inheritedPorts, mergePorts, type ProbePlan } from "../address-probe/plan.js";
+
 import { traitsOf } from "../cib/agent-traits.js";
 import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
+import { expectedPorts, inheritedPorts, mergePorts, type ProbePlan } from "../health/probe/plan.js";
 import type { Millis } from "../model/duration.js";
 
 const PROXY_GRACE_MS: Millis = 3000;

@@ -40,7 +40,7 @@ interface AgentTraits {
    * `drain_timeout`. `waits`: the stop waits for those connections.
    */
   readonly drain?: "holds" | "waits";
-  /** The directive with which the proxy limits its own graceful stop (core/handover/stop-limit.ts). */
+  /** The directive with which the proxy limits its own graceful stop (core/addresses/handover/stop-limit.ts). */
   readonly stopLimitDirective?: string;
   /** That limit also ends the workers that a reload has replaced. */
   readonly limitsOldWorkers?: true;

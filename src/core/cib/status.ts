@@ -46,7 +46,7 @@ export interface ClusterStatus {
   readonly imported?: ImportedCluster;
 }
 
-/** Whether leased addresses may be reassigned to another node (core/lease/takeover.ts). */
+/** Whether leased addresses may be reassigned to another node (core/cluster/lease/takeover.ts). */
 export interface LeaseStatus {
   /** True once the address leases of all absent nodes have expired. */
   readonly expired: boolean;
@@ -94,7 +94,7 @@ export interface NodeStatus {
   readonly awaited?: RestartGrace;
   /** How long peers wait for the daemon. Set from its announcement of a restart until it rejoins or the wait ends. */
   readonly restartTimeoutMs?: Millis;
-  /** The timeout of the node's watchdog (core/fencing/watchdog.ts). 0 if watchdog fencing cannot rely on it. */
+  /** The timeout of the node's watchdog (core/resources/fencing/watchdog.ts). 0 if watchdog fencing cannot rely on it. */
   readonly watchdogMs?: Millis;
   /** Attributes that last until the node restarts: `fail-count-RSC#OP_INTERVAL`, `shutdown`... */
   readonly attributes: Values;

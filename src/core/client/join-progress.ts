@@ -1,9 +1,9 @@
 /** Tells from the state of a joining node whether its join is complete. */
 
 import { isEmptyVersion } from "../cib/revisions/history.js";
-import { memberNames } from "../membership/view.js";
+import { memberNames } from "../cluster/membership/view.js";
+import { votersOf } from "../cluster/quorum/quorum.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { votersOf } from "../quorum/quorum.js";
 
 /**
  * Returns whether this node has become a voting member of a quorate cluster with other nodes. A node is also a member

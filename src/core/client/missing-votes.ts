@@ -4,12 +4,19 @@ import { isEtcdWitness, type MembershipConfig } from "../cib/membership/membersh
 import { isEmptyVersion } from "../cib/revisions/history.js";
 import type { Revision } from "../cib/revisions/revision.js";
 import type { QuorumStatus } from "../cib/status.js";
-import { isAvailabilityMode } from "../fencing/availability-mode.js";
-import { memberNames, type View } from "../membership/view.js";
+import { memberNames, type View } from "../cluster/membership/view.js";
+import {
+  type Boots,
+  hasForceEnded,
+  maxWitnessVotes,
+  sumVotes,
+  votersOf,
+  votingConfig,
+} from "../cluster/quorum/quorum.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 import { sameViewId } from "../model/view-id.js";
-import { type Boots, hasForceEnded, maxWitnessVotes, sumVotes, votersOf, votingConfig } from "../quorum/quorum.js";
+import { isAvailabilityMode } from "../resources/fencing/availability-mode.js";
 
 interface Mismatches {
   readonly self: NodeName;

@@ -2,9 +2,9 @@
 
 import { nodeIdsByName } from "../cib/membership/membership-config.js";
 import { withSecretValues } from "../cib/secrets/secret-values.js";
+import { stopsEndQuorum } from "../cluster/quorum/stranded-members.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { stopsEndQuorum } from "../quorum/stranded-members.js";
-import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
+import { leaseInput, type ScheduleInput } from "../resources/scheduler/input.js";
 
 /** Returns an input that may be shown or saved. `now` is in milliseconds since 1970. */
 export function inputWithoutSecrets(

@@ -19,7 +19,7 @@ import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { Refusal } from "../model/refusal.js";
-import type { SummaryLine } from "../scheduler/graph.js";
+import type { SummaryLine } from "../resources/scheduler/graph.js";
 import type { Receipt, VerdictMessage } from "./verdict-message.js";
 
 export type JournalEvent =
@@ -178,7 +178,7 @@ export type JournalEvent =
    * evidence is that its connections were closed. A machine that boots after a power cut resets them too.
    */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
-  /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
+  /** A partial failure that concerns `peer`, which may be the entry's own node (cluster/membership/faults.ts). */
   | {
       readonly kind: "fault";
       readonly peer: NodeName;
@@ -227,7 +227,7 @@ export interface ServingDoubt {
   readonly reason: (typeof DOUBT_REASONS)[number];
 }
 
-/** A time in which one node provides a service (scheduler/services.ts). Times are in milliseconds since 1970. */
+/** A time in which one node provides a service (resources/scheduler/services.ts). Times are in milliseconds since 1970. */
 export interface ServingPeriod {
   readonly service: ResourceId;
   readonly since: number;

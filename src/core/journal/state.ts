@@ -1,5 +1,5 @@
 /** A node's journal replica, and the progress of its synchronisation in the current view. */
-import type { Member } from "../membership/view.js";
+import type { Member } from "../cluster/membership/view.js";
 import type { NodeName } from "../model/names.js";
 import { KEPT_ENTRIES } from "./entries.js";
 import type { EntryId, JournalEntry, JournalNote } from "./entry.js";

@@ -1,7 +1,7 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
-import { earlyHeartbeatAt } from "../lease/claims.js";
-import { actingView, buildHeartbeat } from "../membership/membership.js";
+import { earlyHeartbeatAt } from "../cluster/lease/claims.js";
+import { actingView, buildHeartbeat } from "../cluster/membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import { fencedDaemons } from "./fencer/fence-reaction.js";

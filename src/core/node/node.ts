@@ -7,11 +7,11 @@
  * Every step first checks whether the process was stalled, so that its own pause is not mistaken for a peer's silence.
  */
 
-import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
+import { membershipDeadline, onlyTimestampsChanged } from "../cluster/membership/membership.js";
 import { publicText } from "../model/public-text.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
-import { runningActions } from "../transition/transition.js";
+import { runningActions } from "../resources/transition/transition.js";
 import { mayHoldDuplicate } from "./availability/addresses.js";
 import { reportConditions } from "./conditions/report.js";
 import { currentQuorum } from "./context/queries.js";

@@ -8,7 +8,7 @@
  * Never: a skipped hook had something to do. The simulator checks this in sim/checks/skipped-hooks.ts.
  */
 
-import { onlyTimersChanged } from "../membership/membership.js";
+import { onlyTimersChanged } from "../cluster/membership/membership.js";
 import { hooks, type NodeState, type StepContext } from "./subsystems.js";
 import { untrackedLoopState } from "./writer.js";
 

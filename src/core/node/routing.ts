@@ -1,8 +1,8 @@
 /** Passes each input, peer message, completed write and acknowledged broadcast to the handlers of its kind. */
 
 import { maskExitReason } from "../access/secret-masking.js";
-import { actingView } from "../membership/membership.js";
-import type { Member } from "../membership/view.js";
+import { actingView } from "../cluster/membership/membership.js";
+import type { Member } from "../cluster/membership/view.js";
 import type { NodeName } from "../model/names.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";

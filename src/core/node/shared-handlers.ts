@@ -2,13 +2,13 @@
 
 import { withoutCredentials } from "../cib/revisions/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
+import type { Heartbeat } from "../cluster/membership/heartbeat.js";
+import { membershipDeadline } from "../cluster/membership/membership.js";
 import { newestEntries } from "../journal/state.js";
-import type { Heartbeat } from "../membership/heartbeat.js";
-import { membershipDeadline } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
-import type { SchedulerResult } from "../planner/scheduler-job.js";
 import { REQUEST_CLASSES, type Request } from "../protocol/client-api.js";
 import type { NodeInput } from "../protocol/host-io.js";
+import type { SchedulerResult } from "../resources/planner/scheduler-job.js";
 import { withoutConflictCheck } from "./availability/addresses.js";
 import { withDuplicateHints } from "./availability/duplicate-addresses.js";
 import { listJoinTokens, maintainCredentials } from "./config/credentials.js";

@@ -1,11 +1,11 @@
 /** The cluster state that this node shows to its clients. */
 
 import { withoutCredentials } from "../cib/revisions/revision.js";
-import { packetLossReport, withoutExpiredLeases } from "../membership/faults.js";
-import { actingView } from "../membership/membership.js";
+import { packetLossReport, withoutExpiredLeases } from "../cluster/membership/faults.js";
+import { actingView } from "../cluster/membership/membership.js";
 import { publicText } from "../model/public-text.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { describeTransition } from "../transition/transition.js";
+import { describeTransition } from "../resources/transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import { etcdStatus } from "./etcd/status.js";

@@ -1,7 +1,7 @@
 /** The subsystems of a node, and the state that they compose. */
 
 import type { Revision } from "../cib/revisions/revision.js";
-import type { View } from "../membership/view.js";
+import type { View } from "../cluster/membership/view.js";
 import type { Now } from "../model/step.js";
 import type { DiskState, NodeSettings } from "../protocol/host-io.js";
 import { AVAILABILITY } from "./availability/subsystem.js";

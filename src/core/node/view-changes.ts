@@ -1,10 +1,10 @@
 /** Drives the membership state machine, and notifies the subsystems when a view begins or ends. */
 
 import { includesVersion } from "../cib/revisions/revision.js";
-import { peersWithLateAcks } from "../lease/acks.js";
-import { expiredAddresses } from "../lease/state.js";
-import type { MembershipEffect, MembershipInput } from "../membership/state.js";
-import { memberNames, type View } from "../membership/view.js";
+import { peersWithLateAcks } from "../cluster/lease/acks.js";
+import { expiredAddresses } from "../cluster/lease/state.js";
+import type { MembershipEffect, MembershipInput } from "../cluster/membership/state.js";
+import { memberNames, type View } from "../cluster/membership/view.js";
 import { assertNever } from "../model/invariant.js";
 import { newestRevision } from "./context/queries.js";
 import { handleEarlyResults } from "./controller/action-results.js";

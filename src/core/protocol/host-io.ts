@@ -8,7 +8,7 @@
  *   - complete every effect that has a `correlationId` exactly once, in a later step, with an input of the same id.
  */
 
-import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../address-probe/tasks.js";
+import type { DriverCall, DriverResult } from "../addresses/providers/driver.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
 import type { AddressedMessage } from "../alerts/verdict-news.js";
@@ -27,11 +27,14 @@ import type { TraceSettings } from "../cib/options/tracing.js";
 import type { PrivilegedPath } from "../cib/privileged-paths.js";
 import type { Feature } from "../cib/revisions/feature-level.js";
 import type { Revision, SecretValues } from "../cib/revisions/revision.js";
-import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
+import type { EtcdRequest, EtcdResult } from "../cluster/etcd/messages.js";
+import type { LeaseEffect } from "../cluster/lease/state.js";
+import type { Heartbeat } from "../cluster/membership/heartbeat.js";
+import type { WitnessRequest, WitnessResponse } from "../cluster/witness/messages.js";
+import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../health/probe/tasks.js";
+import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../health/survey/node-survey.js";
+import type { Survey, SurveyRequest } from "../health/survey/survey.js";
 import type { JournalEntry } from "../journal/entry.js";
-import type { LeaseEffect } from "../lease/state.js";
-import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
@@ -39,11 +42,8 @@ import type { PublicText } from "../model/public-text.js";
 import type { Shortage } from "../model/shortage.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
-import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
-import type { DriverCall, DriverResult } from "../providers/driver.js";
-import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../survey/node-survey.js";
-import type { Survey, SurveyRequest } from "../survey/survey.js";
-import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../resources/fencing/agent-call.js";
+import type { SchedulerJob, SchedulerResult } from "../resources/planner/scheduler-job.js";
 import type { Endpoint, RemovalNotice, SealedAnnouncement } from "./announcement.js";
 import type { Request, Response } from "./client-api.js";
 import type { FileTask, FileTaskResult } from "./file-tasks.js";

@@ -1,11 +1,10 @@
 /**
- * The messages between daemons. Heartbeats are defined in membership/heartbeat.ts.
+ * The messages between daemons. Heartbeats are defined in cluster/membership/heartbeat.ts.
  *
  * Messages between two running daemons arrive in order and at most once. Messages in flight are lost when either daemon
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
-import type { PortAttempt, ServicePort } from "../address-probe/tasks.js";
 import type { AddressHolder } from "../cib/addresses/address-holders.js";
 import type { ContentRef } from "../cib/files/managed-files.js";
 import type { FileReport, MachineFacts, NodeConditions } from "../cib/health/conditions.js";
@@ -14,16 +13,17 @@ import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import type { Revision, RevisionOrigin, RevisionVersion } from "../cib/revisions/revision.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { StatusChange } from "../cib/status-changes.js";
-import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../fencing/agent-call.js";
+import type { LastSeen } from "../cluster/lease/takeover.js";
+import type { MembershipMessage } from "../cluster/membership/messages.js";
+import type { Member } from "../cluster/membership/view.js";
+import type { PortAttempt, ServicePort } from "../health/probe/tasks.js";
+import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../health/survey/node-survey.js";
 import type { JournalEntry, JournalNote } from "../journal/entry.js";
 import type { JournalSpan } from "../journal/span.js";
-import type { LastSeen } from "../lease/takeover.js";
-import type { MembershipMessage } from "../membership/messages.js";
-import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
-import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../survey/node-survey.js";
+import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../resources/fencing/agent-call.js";
 import type { Request, Response } from "./client-api.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { HostTask } from "./host-tasks.js";

@@ -1,7 +1,7 @@
 /** The test that a member runs before the DC commits new addresses, a witness or etcd (node/config/preflight.ts). */
 
 import type { WitnessOptions } from "../cib/membership/membership-config.js";
-import type { EtcdTest } from "../etcd/connection-test.js";
+import type { EtcdTest } from "../cluster/etcd/connection-test.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 

@@ -3,8 +3,8 @@
 import { createChecker } from "../../agents/builtin/checks/check-agent.js";
 import { type Checker, runAttempt } from "../../agents/builtin/checks/checker.js";
 import { Network } from "../../agents/builtin/vip/network.js";
-import { ATTEMPT_TIMEOUT_MS, type PortAttempt, type PortRequest } from "../../core/address-probe/tasks.js";
 import type { CheckTarget } from "../../core/cib/health/check-settings.js";
+import { ATTEMPT_TIMEOUT_MS, type PortAttempt, type PortRequest } from "../../core/health/probe/tasks.js";
 import { publicText } from "../../core/model/public-text.js";
 import { pick } from "../../core/model/records.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";

@@ -18,7 +18,7 @@ import { describeMembershipChanges } from "../../core/cib/membership/membership-
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { isEmptyVersion } from "../../core/cib/revisions/history.js";
 import type { Revision } from "../../core/cib/revisions/revision.js";
-import { type ComparedCluster, describeFileDrift } from "../../core/joining/file-drift.js";
+import { type ComparedCluster, describeFileDrift } from "../../core/cluster/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Name } from "../../core/model/names.js";
 import { joinPublic, type PublicText, publicText } from "../../core/model/public-text.js";

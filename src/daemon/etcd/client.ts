@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
-import type { EtcdFailureCause, EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
+import type { EtcdFailureCause, EtcdRequest, EtcdResult } from "../../core/cluster/etcd/messages.js";
 import type { Millis } from "../../core/model/duration.js";
 import { type EtcdCredentials, readCredentials, validateCredentials } from "./credentials.js";
 import { Endpoint } from "./endpoint.js";

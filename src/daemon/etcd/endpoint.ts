@@ -3,7 +3,7 @@ import http from "node:http";
 import https from "node:https";
 import { createSecureContext } from "node:tls";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
-import type { EtcdRequest, EtcdSuccess } from "../../core/etcd/messages.js";
+import type { EtcdRequest, EtcdSuccess } from "../../core/cluster/etcd/messages.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { EtcdCredentials } from "./credentials.js";
 import {

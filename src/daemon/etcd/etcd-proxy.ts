@@ -1,6 +1,6 @@
 /** The main process's side of the etcd client. The first request starts the worker, as does the first after its death. */
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
-import type { EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
+import type { EtcdRequest, EtcdResult } from "../../core/cluster/etcd/messages.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { Logger } from "../log.js";
 import { WorkerProcess } from "../workers/worker-process.js";

@@ -1,7 +1,7 @@
 /** The worker process that talks to etcd. Resolving names and TLS handshakes must not delay heartbeats, and need no root. */
 import { isDeepStrictEqual } from "node:util";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
-import type { EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
+import type { EtcdRequest, EtcdResult } from "../../core/cluster/etcd/messages.js";
 import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { EtcdClient } from "./client.js";

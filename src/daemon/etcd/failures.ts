@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:tls";
 import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
-import type { EtcdFailure, EtcdFailureCause } from "../../core/etcd/messages.js";
+import type { EtcdFailure, EtcdFailureCause } from "../../core/cluster/etcd/messages.js";
 import type { EtcdCredentials } from "./credentials.js";
 
 const MAX_QUOTED_LENGTH = 200;

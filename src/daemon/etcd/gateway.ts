@@ -5,7 +5,7 @@
  * values are omitted.
  */
 import * as z from "zod/mini";
-import type { EtcdEntry, EtcdOperation, EtcdRequest, EtcdSuccess } from "../../core/etcd/messages.js";
+import type { EtcdEntry, EtcdOperation, EtcdRequest, EtcdSuccess } from "../../core/cluster/etcd/messages.js";
 
 export interface GatewayCall {
   readonly path: string;

@@ -6,10 +6,10 @@ import { fenceAgentPath } from "../../agents/agent-files.js";
 import { profileOf } from "../../agents/fence-profile.js";
 import { parseMetadata } from "../../agents/metadata.js";
 import type { FenceAgentReport } from "../../core/cib/health/fence-agents.js";
-import { hasProfile } from "../../core/fencing/profile.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { hasProfile } from "../../core/resources/fencing/profile.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeMetadataAction } from "./fence-agent.js";
 

@@ -7,7 +7,7 @@ import { AGENT_PATH, fenceAgentPath } from "../../agents/agent-files.js";
 import { type AgentResult, notRun, runAgent } from "../../agents/agent-process.js";
 import { GLUE_PROGRAM, glueCall, isGluePlugin } from "../../agents/glue-plugins.js";
 import type { Values } from "../../core/cib/configuration.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/resources/fencing/agent-call.js";
 import { exitReason } from "./exit-reason.js";
 import { toOutcome } from "./outcome.js";
 

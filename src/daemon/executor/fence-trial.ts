@@ -1,8 +1,8 @@
-/** Asks a fence device that is not stored yet. See core/fencing/device-trial.ts. */
+/** Asks a fence device that is not stored yet. See core/resources/fencing/device-trial.ts. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
-import { isTrialCall } from "../../core/fencing/device-trial.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/resources/fencing/agent-call.js";
+import { isTrialCall } from "../../core/resources/fencing/device-trial.js";
 import { runFenceAgent } from "./fence-agent.js";
 
 /** `temporary` is a directory that only root can write. Rejects if the call could switch a machine. */

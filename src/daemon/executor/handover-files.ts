@@ -8,7 +8,7 @@ import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
-/** Longer data is truncated. The largest offer of the vip agent (core/handover/offer.ts) fits. */
+/** Longer data is truncated. The largest offer of the vip agent (core/addresses/handover/offer.ts) fits. */
 const MAX_LENGTH = 5_000_000;
 
 /**

@@ -13,11 +13,16 @@ import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { asUser, ownAccountVariables, type Program, type User } from "../../agents/as-user.js";
 import { findDefaultUser } from "../../agents/default-user.js";
 import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
+import {
+  combineResults,
+  DRIVER_TIMEOUTS_MS,
+  type DriverCall,
+  type DriverResult,
+} from "../../core/addresses/providers/driver.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
-import { combineResults, DRIVER_TIMEOUTS_MS, type DriverCall, type DriverResult } from "../../core/providers/driver.js";
 import { ignoreCodes } from "../../linux/errors.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import { lookUpUser } from "../system/accounts.js";

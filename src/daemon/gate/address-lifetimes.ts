@@ -1,6 +1,6 @@
 /**
  * Sets the kernel lifetime of leased addresses, so that the kernel removes them unless they are renewed (see
- * core/lease/timing.ts). If a request fails, the address expires with its previous lifetime.
+ * core/cluster/lease/timing.ts). If a request fails, the address expires with its previous lifetime.
  *
  * The kernel's request for a renewal also adds a missing address. The executor therefore waits for `track` before an
  * agent removes one, and a renewal that has been delayed is shortened or dropped.

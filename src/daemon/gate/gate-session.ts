@@ -7,7 +7,7 @@
 import { randomBytes, randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { GATE_SCOPES, gateSet } from "../../agents/builtin/vip/gate.js";
-import { GATE_MARGIN_MS } from "../../core/lease/timing.js";
+import { GATE_MARGIN_MS } from "../../core/cluster/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { uint32 } from "../../linux/netlink/message.js";

@@ -1,6 +1,6 @@
 /** Tracks what the lease gate should contain, and when it must next be updated. No I/O. */
 import { isIP, SocketAddress } from "node:net";
-import { removedAfterMs } from "../../core/lease/timing.js";
+import { removedAfterMs } from "../../core/cluster/lease/timing.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";

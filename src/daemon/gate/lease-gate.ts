@@ -20,7 +20,7 @@ import { GateSession, type RenewalResult } from "./gate-session.js";
 import { GateUpdater, type UpdaterHost } from "./gate-updater.js";
 import { type GateChanges, GatedAddresses, gateKeys, type Placement } from "./gated-addresses.js";
 
-/** The core allows at least 2.4 s for an update, or for the report that it is overdue (`settledAt` in core/lease/holder.ts). */
+/** The core allows at least 2.4 s for an update, or for the report that it is overdue (`settledAt` in core/cluster/lease/holder.ts). */
 const UPDATE_TIMEOUT_MS: Millis = 1500;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;

@@ -10,7 +10,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
-import type { Heartbeat } from "../../core/membership/heartbeat.js";
+import type { Heartbeat } from "../../core/cluster/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
 import { isProbe } from "../../wire/probe-datagram.js";
 import type { LinkKeys } from "../config/cluster-key.js";

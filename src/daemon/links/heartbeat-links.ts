@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:dgram";
 import type { ClusterKey } from "../../core/cib/membership/credentials.js";
-import type { Heartbeat } from "../../core/membership/heartbeat.js";
+import type { Heartbeat } from "../../core/cluster/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Endpoint, SealedAnnouncement } from "../../core/protocol/announcement.js";
 import { heartbeatCodec } from "../../wire/message-codecs.js";

@@ -3,7 +3,7 @@
  * object, which callers can compare by identity.
  */
 
-import type { Heartbeat } from "../../core/membership/heartbeat.js";
+import type { Heartbeat } from "../../core/cluster/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type Decoded, heartbeatCodec } from "../../wire/message-codecs.js";
 

@@ -13,7 +13,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../../core/cib/membership/credentials.js";
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
-import { type JoiningNode, membershipAfterJoin, unexpiredTokens } from "../../core/joining/admission.js";
+import { type JoiningNode, membershipAfterJoin, unexpiredTokens } from "../../core/cluster/joining/admission.js";
 import { isNodeName, type NodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import {

@@ -10,7 +10,7 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership/membership-config.js";
-import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
+import { type EtcdTest, findTestProblem, testRequest } from "../../core/cluster/etcd/connection-test.js";
 import {
   ETCD_TEST_TIMEOUT_MS,
   PREFLIGHT_TIMEOUT_MS,

@@ -7,7 +7,7 @@
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { areIdentical } from "../../core/model/records.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../core/resources/scheduler/input.js";
 
 /** Keeps the run out of the transition that follows a change. */
 const DELAY_MS: Millis = 3000;

@@ -12,8 +12,8 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Millis } from "../../core/model/duration.js";
 import { errorMessage } from "../../core/model/invariant.js";
-import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/resources/planner/scheduler-job.js";
+import type { ScheduleInput } from "../../core/resources/scheduler/input.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../../wire/frames.js";
 import { replaceFile } from "../store/durable-file.js";
 

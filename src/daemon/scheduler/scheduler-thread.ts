@@ -1,6 +1,10 @@
 /** The scheduler thread (see scheduler-worker.ts). Replies to each job with a result or an exception. */
 import { parentPort } from "node:worker_threads";
-import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
+import {
+  runSchedulerJob,
+  type SchedulerJob,
+  type SchedulerResult,
+} from "../../core/resources/planner/scheduler-job.js";
 import { optimizeIfBusy } from "../system/optimizer.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { WARM_UP_JOBS } from "./warm-up.js";

@@ -8,7 +8,7 @@
 import { Worker } from "node:worker_threads";
 import { formatDuration } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/resources/planner/scheduler-job.js";
 import type { WorkerLogger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { MAX_HEAP_MIB } from "../workers/privileges.js";

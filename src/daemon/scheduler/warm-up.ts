@@ -9,9 +9,9 @@ import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { NEW_NODE_STATUS, type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
-import type { SchedulerJob } from "../../core/planner/scheduler-job.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
-import { countFailure } from "../../core/transition/fail-counts.js";
+import type { SchedulerJob } from "../../core/resources/planner/scheduler-job.js";
+import type { ScheduleInput } from "../../core/resources/scheduler/input.js";
+import { countFailure } from "../../core/resources/transition/fail-counts.js";
 
 const NOW = 1000;
 const MONITOR_MS = 10_000;

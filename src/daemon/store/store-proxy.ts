@@ -1,8 +1,8 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
 import type { Revision } from "../../core/cib/revisions/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/resources/planner/scheduler-job.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";

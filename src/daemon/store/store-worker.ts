@@ -3,8 +3,8 @@
  * inputs.
  */
 import type { Revision } from "../../core/cib/revisions/revision.js";
-import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/resources/planner/scheduler-job.js";
 import { SchedulerInputArchive } from "../scheduler/scheduler-input-archive.js";
 import { SchedulerWorker } from "../scheduler/scheduler-worker.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";

@@ -2,9 +2,9 @@
 import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { DetailedPeerCertificate } from "node:tls";
+import type { Site, SurveyedCertificate } from "../../core/health/survey/survey.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import { pick } from "../../core/model/records.js";
-import type { Site, SurveyedCertificate } from "../../core/survey/survey.js";
 
 const MAX_NAMES = 256;
 const MAX_ISSUER_LENGTH = 256;

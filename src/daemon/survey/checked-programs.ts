@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { LISTENING_STATES } from "../../agents/builtin/checks/listeners.js";
+import type { SurveyedAddress, SurveyedListener } from "../../core/health/survey/survey.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { SurveyedAddress, SurveyedListener } from "../../core/survey/survey.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";
 import { executableOf, findSocketOwner, socketsOf } from "../../linux/programs.js";
 import { LOOPBACK_ADDRESSES, privilegeOf, type Snapshot } from "./listeners.js";

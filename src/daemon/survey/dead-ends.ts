@@ -8,9 +8,9 @@ import {
   routesOf,
   type Section,
 } from "../../agents/builtin/servers/haproxy/sections.js";
+import { serves } from "../../core/health/survey/compare.js";
+import type { DeadEnd, SurveyedBackend, Upstream } from "../../core/health/survey/survey.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { serves } from "../../core/survey/compare.js";
-import type { DeadEnd, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import type { LoadedPatterns, PatternFile } from "./http-ports.js";
 import type { NginxServer } from "./nginx-configuration.js";
 

@@ -1,8 +1,8 @@
 /** Tests the firewalls of other nodes, with a SYN to each port of their own addresses. */
 import { Network } from "../../agents/builtin/vip/network.js";
-import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
+import { ATTEMPT_TIMEOUT_MS } from "../../core/health/probe/tasks.js";
+import type { FirewallResult, FirewallTest } from "../../core/health/survey/node-survey.js";
 import { unlessThrown } from "../../core/model/invariant.js";
-import type { FirewallResult, FirewallTest } from "../../core/survey/node-survey.js";
 import { tryHandshake } from "../../linux/half-open.js";
 import { LOOPBACK_INDEX } from "../../linux/netlink/links.js";
 import { routeTo } from "../../linux/netlink/routes.js";

@@ -2,8 +2,8 @@
 
 import { isIP } from "node:net";
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
+import type { Endpoint, Upstream } from "../../core/health/survey/survey.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { Endpoint, Upstream } from "../../core/survey/survey.js";
 import { hasCapability } from "../../linux/capabilities.js";
 import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
 import { SystemError } from "../../linux/libc.js";

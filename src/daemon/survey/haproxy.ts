@@ -19,10 +19,10 @@ import { findUnusedBackends } from "../../agents/builtin/servers/haproxy/routes.
 import { classifyServers, nameOf } from "../../agents/builtin/servers/haproxy/servers.js";
 import { findCommandSocket, queryWorkers } from "../../agents/builtin/servers/haproxy/sockets.js";
 import { countServers } from "../../agents/builtin/servers/server-attributes.js";
-import type { Inspection, ProbedServer } from "../../core/address-probe/tasks.js";
 import { backendState } from "../../core/cib/health/backend-states.js";
+import type { Inspection, ProbedServer } from "../../core/health/probe/tasks.js";
+import type { Survey, SurveyedBackend, Upstream } from "../../core/health/survey/survey.js";
 import { printable } from "../../core/model/printable.js";
-import type { Survey, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import { parseAlternativeNames } from "./certificates.js";
 import { tryServers } from "./handshakes.js";
 import type { LoadedPatterns, PatternFile } from "./http-ports.js";

@@ -17,8 +17,8 @@ import {
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
 import type { PortProtocol } from "../../core/cib/files/canary-report.js";
+import type { Endpoint, HttpEndpoint, PortRoute, SurveyedPort } from "../../core/health/survey/survey.js";
 import { append } from "../../core/model/collections.js";
-import type { Endpoint, HttpEndpoint, PortRoute, SurveyedPort } from "../../core/survey/survey.js";
 import { listNginxServers, type NginxServer } from "./nginx-configuration.js";
 
 export const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;

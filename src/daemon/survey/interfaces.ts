@@ -1,6 +1,6 @@
 /** Finds the interface that each virtual address has on this node, or would get, and the node's own address there. */
 import type { Network, PresentAddress } from "../../agents/builtin/vip/network.js";
-import type { NodeSurveyRequest, SurveyedInterface } from "../../core/survey/node-survey.js";
+import type { NodeSurveyRequest, SurveyedInterface } from "../../core/health/survey/node-survey.js";
 import { familyOf, isInNetwork } from "../../linux/inet.js";
 import { type Link, LOOPBACK_INDEX } from "../../linux/netlink/links.js";
 import { listListeners, socketsByPort } from "./server-sockets.js";

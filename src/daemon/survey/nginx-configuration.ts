@@ -1,7 +1,7 @@
 /** Reads the `server` and `upstream` blocks of nginx's configuration. The text has its includes expanded. */
 import { parseListener } from "../../agents/builtin/servers/ports.js";
-import type { ProbedServer } from "../../core/address-probe/tasks.js";
-import type { SurveyRequest } from "../../core/survey/survey.js";
+import type { ProbedServer } from "../../core/health/probe/tasks.js";
+import type { SurveyRequest } from "../../core/health/survey/survey.js";
 import { type Directive, parseDirectives, readStatements } from "../../formats/nginx/parser.js";
 
 const PASS = /^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass$/;

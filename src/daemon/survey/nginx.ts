@@ -3,11 +3,11 @@ import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { formatClientPort } from "../../core/cib/health/client-ports.js";
+import type { Endpoint, SurveyedBackend, Upstream } from "../../core/health/survey/survey.js";
 import type { Millis } from "../../core/model/duration.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
-import type { Endpoint, SurveyedBackend, Upstream } from "../../core/survey/survey.js";
 import { type HandshakeResult, tryServers } from "./handshakes.js";
 import type { NginxServer } from "./nginx-configuration.js";
 

@@ -1,15 +1,15 @@
-/** Surveys this node for the comparison of standbys (core/survey/node-survey.ts). */
+/** Surveys this node for the comparison of standbys (core/health/survey/node-survey.ts). */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { readProcess } from "../../agents/builtin/processes.js";
 import { listWorkers } from "../../agents/builtin/servers/control.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
+import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/health/survey/node-survey.js";
+import { EMPTY_SURVEY, type Offer } from "../../core/health/survey/survey.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { pick } from "../../core/model/records.js";
-import type { NodeSurvey, NodeSurveyRequest, ServiceGroup } from "../../core/survey/node-survey.js";
-import { EMPTY_SURVEY, type Offer } from "../../core/survey/survey.js";
 import { CheckedPrograms } from "./checked-programs.js";
 import { findCloud } from "./cloud.js";
 import { IdlePorts } from "./idle-ports.js";

@@ -8,10 +8,9 @@ import type { SecureVersion } from "node:tls";
 import { AttemptLimit } from "../../agents/builtin/attempt-limit.js";
 import { type HttpReply, httpGet } from "../../agents/builtin/http-client.js";
 import { startTimer } from "../../agents/builtin/servers/requests.js";
-import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
 import { urlPort } from "../../core/cib/health/check-settings.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
-import { unlessThrown } from "../../core/model/invariant.js";
+import { ATTEMPT_TIMEOUT_MS } from "../../core/health/probe/tasks.js";
 import {
   type Endpoint,
   type HttpEndpoint,
@@ -19,7 +18,8 @@ import {
   type SurveyedCertificate,
   type SurveyedReply,
   urlOf,
-} from "../../core/survey/survey.js";
+} from "../../core/health/survey/survey.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { connectOverLoopback } from "../../linux/loopback-connection.js";
 import { describeCertificate } from "./certificates.js";

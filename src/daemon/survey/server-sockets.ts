@@ -8,9 +8,9 @@ import { listBinds, listStatisticsSections } from "../../agents/builtin/servers/
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { SystemdUnits } from "../../agents/systemd/units.js";
-import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
+import type { ProbedServer } from "../../core/health/probe/tasks.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { TcpSocket } from "../../linux/netlink/tcp-sockets.js";

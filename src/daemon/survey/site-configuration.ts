@@ -1,10 +1,10 @@
 /** Reads the sites, ports and rules in the configurations that the proxies have loaded. */
 
-import type { ProbedServer } from "../../core/address-probe/tasks.js";
 import { isHaproxy } from "../../core/cib/health/server-states.js";
+import type { ProbedServer } from "../../core/health/probe/tasks.js";
+import { MAX_HOSTS, type Survey, type SurveyedPort } from "../../core/health/survey/survey.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { pick } from "../../core/model/records.js";
-import { MAX_HOSTS, type Survey, type SurveyedPort } from "../../core/survey/survey.js";
 import { listCertificateNames, readPatternFiles } from "./haproxy.js";
 import {
   type ConfiguredPort,

@@ -1,8 +1,7 @@
 /** Chooses which sites of the proxies to try, and sends the requests and TLS handshakes. */
 
 import { includesEndpoint, isSamePort } from "../../core/cib/health/probe-results.js";
-import { unlessThrown } from "../../core/model/invariant.js";
-import { isSameSite } from "../../core/survey/compare.js";
+import { isSameSite } from "../../core/health/survey/compare.js";
 import {
   type Endpoint,
   type HttpEndpoint,
@@ -10,7 +9,8 @@ import {
   type Repeats,
   type Site,
   type Survey,
-} from "../../core/survey/survey.js";
+} from "../../core/health/survey/survey.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { isInTcpMode, linesFor, protocolOf, schemeOf } from "./http-ports.js";
 import type { FoundListener } from "./listeners.js";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { readIfPresent } from "../../agents/builtin/agent.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
 import { parseSavedUnit } from "../../agents/builtin/servers/units/unit-lookup.js";
-import type { ProbedServer } from "../../core/address-probe/tasks.js";
+import type { ProbedServer } from "../../core/health/probe/tasks.js";
 
 /** Returns the path of one of the server's files. `directory` has the state files of the built-in agents. */
 export function stateFile({ agent, resource }: ProbedServer, directory: string, key: string): string {

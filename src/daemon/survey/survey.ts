@@ -1,8 +1,8 @@
-/** Observes what this node serves: its listeners, backends and sites (core/survey). */
+/** Observes what this node serves: its listeners, backends and sites (core/health/survey). */
 
 import { isHaproxy } from "../../core/cib/health/server-states.js";
+import { type DeadEnd, EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../core/health/survey/survey.js";
 import { pick } from "../../core/model/records.js";
-import { type DeadEnd, EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../core/survey/survey.js";
 import { findHaproxyDeadEnds, findNginxDeadEnds } from "./dead-ends.js";
 import { readPatternFiles, surveyBackends } from "./haproxy.js";
 import { type FoundListener, findListeners, type Snapshot, type SurveyScope, takeSnapshot } from "./listeners.js";

@@ -14,10 +14,11 @@ import {
 import { findUntrustedMatch, readMatchingFiles } from "../../agents/keepalived-files.js";
 import { examineScript } from "../../agents/keepalived-scripts.js";
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
-import type { InspectionRequest } from "../../core/address-probe/tasks.js";
+import type { DriverCall, DriverResult } from "../../core/addresses/providers/driver.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
+import type { InspectionRequest } from "../../core/health/probe/tasks.js";
+import type { SurveyRequest } from "../../core/health/survey/survey.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { DiagnosisSubject } from "../../core/protocol/diagnosis.js";
@@ -31,8 +32,7 @@ import {
   PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
-import type { DriverCall, DriverResult } from "../../core/providers/driver.js";
-import type { SurveyRequest } from "../../core/survey/survey.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/resources/fencing/agent-call.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { socketsOf } from "../../linux/programs.js";

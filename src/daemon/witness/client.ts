@@ -7,8 +7,8 @@
  */
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership/membership-config.js";
+import type { WitnessRequest } from "../../core/cluster/witness/messages.js";
 import type { WitnessKeyUpdate, WitnessQueryOutcome } from "../../core/protocol/host-io.js";
-import type { WitnessRequest } from "../../core/witness/messages.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { Logger } from "../log.js";

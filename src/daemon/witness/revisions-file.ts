@@ -1,6 +1,6 @@
 /**
  * Persists, per cluster, the minimum revision that a partition needs to get the witness's votes, and the view that last
- * got them (core/witness/arbiter.ts). The file is replaced atomically and synced before any response that depends on it
+ * got them (core/cluster/witness/arbiter.ts). The file is replaced atomically and synced before any response that depends on it
  * is sent.
  *
  * A damaged file prevents startup. Ignoring it could give votes to nodes that lack committed revisions.
@@ -9,7 +9,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import type { LastHolders, MinRevisions } from "../../core/witness/arbiter.js";
+import type { LastHolders, MinRevisions } from "../../core/cluster/witness/arbiter.js";
 import { ignoreCodes } from "../../linux/errors.js";
 import { replaceFile } from "../store/durable-file.js";
 import { countSchema, revisionVersionSchema } from "../store/schemas.js";

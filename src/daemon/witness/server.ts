@@ -1,20 +1,20 @@
 /**
- * The witness's network server, which drives the arbiter (core/witness/arbiter.ts).
+ * The witness's network server, which drives the arbiter (core/cluster/witness/arbiter.ts).
  *
  * The TLS identity ties each connection to one node of one cluster, and a new connection of that node replaces the old
  * one. Handshakes and connections are limited in number, and idle connections are closed after a minute. Leases are
  * kept only in memory, so after a start the arbiter waits for earlier ones to expire.
  */
 import type { TLSSocket } from "node:tls";
-import type { Millis } from "../../core/model/duration.js";
-import { assertNever } from "../../core/model/invariant.js";
 import {
   type ArbiterEffect,
   type ArbiterInput,
   type ArbiterState,
   createArbiter,
   stepArbiter,
-} from "../../core/witness/arbiter.js";
+} from "../../core/cluster/witness/arbiter.js";
+import type { Millis } from "../../core/model/duration.js";
+import { assertNever } from "../../core/model/invariant.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { PskIdentity } from "../../wire/psk.js";

@@ -6,13 +6,13 @@ import { lockAttributes } from "../../core/cib/shutdown-locks.js";
 import { type NodeState, operationKey } from "../../core/cib/status.js";
 import { schedulingState, type TicketState, ticketAttributes } from "../../core/cib/tickets.js";
 import type { NodeName } from "../../core/model/names.js";
-import { clusterNodes, type ScheduleInput } from "../../core/scheduler/input.js";
+import { clusterNodes, type ScheduleInput } from "../../core/resources/scheduler/input.js";
 import {
   type NodeReport,
   nodeReports,
   type OperationHistory,
   type ResourceHistory,
-} from "../../core/scheduler/node-reports.js";
+} from "../../core/resources/scheduler/node-reports.js";
 import { defined } from "../common/defined.js";
 import { element, optionalElement, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";

@@ -13,7 +13,7 @@ import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../core/resources/scheduler/input.js";
 import { defined } from "../common/defined.js";
 import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";

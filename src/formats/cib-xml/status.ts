@@ -19,7 +19,7 @@ import { parseTicket, type TicketState } from "../../core/cib/tickets.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import { isAttributeSet } from "../../core/scheduler/observe/nodes.js";
+import { isAttributeSet } from "../../core/resources/scheduler/observe/nodes.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { ElementConsumer } from "../xml/reader.js";
 import { optionalInteger } from "./attribute-values.js";

@@ -16,8 +16,8 @@ import { resolveConstraintNames } from "../../core/cib/setups/resource-names.js"
 import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { validateChange } from "../../core/cib/validation/validate.js";
-import type { DeclaredDevice } from "../../core/fencing/declaration.js";
 import type { NodeName } from "../../core/model/names.js";
+import type { DeclaredDevice } from "../../core/resources/fencing/declaration.js";
 import { createProblemList, type Position, type Problem, type ReportProblem, sortedProblems } from "./problem.js";
 import type { SourceMap } from "./source-map.js";
 import type { TokenFile } from "./token-file.js";

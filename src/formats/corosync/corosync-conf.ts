@@ -8,9 +8,9 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
 import type { Path } from "../../core/cib/path.js";
+import { maxWitnessVotes } from "../../core/cluster/quorum/quorum.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { MAX_TOKEN_MS, MIN_TOKEN_MS, TIMING_PROFILES } from "../../core/model/timing.js";
-import { maxWitnessVotes } from "../../core/quorum/quorum.js";
 import type { ImportNote } from "../common/import-notes.js";
 import {
   createProblemList,

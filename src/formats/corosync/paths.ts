@@ -7,9 +7,9 @@
 
 import { type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
+import type { MembershipEdit } from "../../core/cluster/quorum/membership-edits.js";
+import { maxWitnessVotes } from "../../core/cluster/quorum/quorum.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
-import { maxWitnessVotes } from "../../core/quorum/quorum.js";
 
 /** Maps corosync's quorum device keys to witness options. */
 const WITNESS_OPTIONS: Readonly<Record<string, string>> = {

@@ -14,7 +14,7 @@ import { INITIAL_FAILURE_TIMEOUT } from "../../core/cib/operations/failure-attri
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import type { Path } from "../../core/cib/path.js";
-import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
+import { NEW_CLUSTER_PROPERTIES } from "../../core/cluster/joining/initial-configuration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { ImportNote } from "../common/import-notes.js";

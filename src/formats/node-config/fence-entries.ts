@@ -11,6 +11,7 @@ import * as z from "zod/mini";
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { FenceAgentReport } from "../../core/cib/health/fence-agents.js";
 import { SECRET_PLACEHOLDER } from "../../core/cib/secrets/secret-values.js";
+import { sortedKeys } from "../../core/model/names.js";
 import {
   DeclarationError,
   type DeclaredDevice,
@@ -18,9 +19,8 @@ import {
   type FenceTarget,
   requirePasswordParameter,
   withDevices,
-} from "../../core/fencing/declaration.js";
-import { hasProfile } from "../../core/fencing/profile.js";
-import { sortedKeys } from "../../core/model/names.js";
+} from "../../core/resources/fencing/declaration.js";
+import { hasProfile } from "../../core/resources/fencing/profile.js";
 import type { ConfigurationContext } from "../common/configuration-result.js";
 import {
   ABSOLUTE_PATH,

@@ -19,7 +19,7 @@ import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import { definedNames, effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { SETUP_META, type SetupKind } from "../../core/cib/setups/setup-owner.js";
-import { initialConfiguration } from "../../core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../core/cluster/joining/initial-configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { pick } from "../../core/model/records.js";
 import { readConfigurationItem } from "../cluster-yaml/parser.js";

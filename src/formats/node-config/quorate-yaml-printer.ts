@@ -3,9 +3,9 @@
 import { Document, isMap, isSeq, parseDocument, Scalar, visit } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
+import { allowsTwoNode } from "../../core/cluster/quorum/membership-validation.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { LINE_END } from "../../core/model/text.js";
-import { allowsTwoNode } from "../../core/quorum/membership-validation.js";
 import { isNullWord } from "../common/yaml-null.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 

@@ -21,17 +21,17 @@ import {
   readQuorumOptions,
   UNSUPPORTED_OPTIONS,
 } from "../../core/cib/options/quorum-options.js";
-import { canonicalAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
-import { isNodeName } from "../../core/model/names.js";
-import { nearestName } from "../../core/model/nearest-name.js";
-import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
 import {
   allowsTwoNode,
   MAX_LINKS,
   MAX_NODE_ID,
   MAX_NODE_VOTES,
   validateMembership,
-} from "../../core/quorum/membership-validation.js";
+} from "../../core/cluster/quorum/membership-validation.js";
+import { canonicalAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
+import { isNodeName } from "../../core/model/names.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import {

@@ -8,9 +8,9 @@
  */
 
 import * as z from "zod/mini";
+import { DEFAULT_LONGEST_LEASE_MS } from "../../core/cluster/witness/messages.js";
 import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
-import { DEFAULT_LONGEST_LEASE_MS } from "../../core/witness/messages.js";
 import { defined } from "../common/defined.js";
 import {
   ABSOLUTE_PATH,

@@ -1,11 +1,11 @@
 /** Tells the start of a new or newly enabled service from an outage. No client has lost such a service. */
 
+import { isImpaired } from "../../core/health/forecast/assessment.js";
+import type { Fault } from "../../core/health/forecast/faults.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
 import { primitiveId } from "../../core/model/names.js";
-import { instanceViews } from "../../core/scheduler/current.js";
-import { isImpaired } from "../../core/services/assessment.js";
-import type { Fault } from "../../core/services/faults.js";
+import { instanceViews } from "../../core/resources/scheduler/current.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
 import type { NamedService } from "./services.js";

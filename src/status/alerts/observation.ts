@@ -1,12 +1,12 @@
 /** The status in the form that the alerts follow (core/alerts/verdict-tracker.ts). */
 
 import type { Observation, ObservedProblem } from "../../core/alerts/verdict-news.js";
+import { isImpaired, isOutOfSight } from "../../core/health/forecast/assessment.js";
+import { isFatalLoss } from "../../core/health/forecast/node-loss.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { truncate } from "../../core/journal/truncation.js";
 import { type Effect, isCriticalEffect } from "../../core/journal/verdict-message.js";
 import type { Millis } from "../../core/model/duration.js";
-import { isImpaired, isOutOfSight } from "../../core/services/assessment.js";
-import { isFatalLoss } from "../../core/services/node-loss.js";
 import { isUnreachable } from "../cluster/membership.js";
 import { assessmentOf, essentialServices, worstLoss } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";

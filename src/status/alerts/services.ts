@@ -1,7 +1,7 @@
 /** The services under the names that `crm status` gives them. */
 import { setupContaining } from "../../core/cib/setups/setups.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
+import { primitivesIn } from "../../core/resources/scheduler/resolve/settings.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 

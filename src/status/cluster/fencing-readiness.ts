@@ -4,7 +4,7 @@
  *
  * Passwords, cabling and firmware change, so a successful test expires. The node with the oldest test determines the
  * result for the cluster. A node with an armed watchdog needs no test. Disabling fencing is safe if addresses are
- * leased (core/lease) and all other resources are declared safe to run on two nodes.
+ * leased (core/cluster/lease) and all other resources are declared safe to run on two nodes.
  */
 
 import { isStateless } from "../../core/cib/agent-traits.js";
@@ -14,14 +14,15 @@ import {
   describeWaitForDevice,
   listIds,
 } from "../../core/cib/validation/fencing.js";
-import { fenceDevices } from "../../core/fencing/device.js";
-import { lastPassedTest, unprovenTargets } from "../../core/fencing/passed-tests.js";
-import { describeDisabled, describeLackOfDevices, fencingPlan } from "../../core/fencing/plan.js";
-import { findFailedQuery, findFailedTest } from "../../core/fencing/summary.js";
+import { whyFencingFails } from "../../core/health/forecast/fence-devices.js";
 import { formatRoundedDuration } from "../../core/model/duration.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
+import { fenceDevices } from "../../core/resources/fencing/device.js";
+import { lastPassedTest, unprovenTargets } from "../../core/resources/fencing/passed-tests.js";
+import { describeDisabled, describeLackOfDevices, fencingPlan } from "../../core/resources/fencing/plan.js";
+import { findFailedQuery, findFailedTest } from "../../core/resources/fencing/summary.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
 import {
   allowsFailover,
   describeGap,
@@ -32,9 +33,8 @@ import {
   protectionOf,
   survivesFencingIfPaused,
   usableDevices,
-} from "../../core/scheduler/protection.js";
-import { needsFencing, type PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
-import { whyFencingFails } from "../../core/services/fence-devices.js";
+} from "../../core/resources/scheduler/protection.js";
+import { needsFencing, type PrimitiveSettings } from "../../core/resources/scheduler/resolve/settings.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 
 export interface FencingReadiness {

@@ -2,11 +2,11 @@
 
 import { ETCD_WITNESS, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { countedMembership } from "../../core/client/missing-votes.js";
-import type { LinkStatus } from "../../core/links/links.js";
+import type { LinkStatus } from "../../core/cluster/links/links.js";
+import { expectedVotes, majority, maxWitnessVotes } from "../../core/cluster/quorum/quorum.js";
 import { printable } from "../../core/model/printable.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
-import { expectedVotes, majority, maxWitnessVotes } from "../../core/quorum/quorum.js";
-import type { NodeView } from "../../core/scheduler/current.js";
+import type { NodeView } from "../../core/resources/scheduler/current.js";
 import type { StatusModel } from "../model.js";
 
 export function nodeId(name: string, { nodes }: MembershipConfig): number {

@@ -5,7 +5,7 @@ import { failureAttributeResource } from "../../core/cib/operations/failure-attr
 import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { hasStandby, STANDBY_COMMENT } from "../../core/cib/standby.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { NodeView } from "../../core/scheduler/current.js";
+import type { NodeView } from "../../core/resources/scheduler/current.js";
 import type { BaseStatusModel } from "../model.js";
 
 const INTERNAL_ATTRIBUTE =

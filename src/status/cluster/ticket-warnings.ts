@@ -2,10 +2,10 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { tryView } from "../../core/scheduler/checked-view.js";
-import { findUnprotected } from "../../core/tickets/dependents.js";
+import { tryView } from "../../core/resources/scheduler/checked-view.js";
+import { findUnprotected } from "../../core/resources/tickets/dependents.js";
 import type { TicketView } from "./tickets.js";
 
 /**

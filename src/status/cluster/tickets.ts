@@ -1,10 +1,10 @@
 /** The tickets of a cluster: those with a record in the status, and those that a constraint names. */
 
 import { findTicket, REVOKED_TICKET, type TicketArbitration, type TicketStatus } from "../../core/cib/tickets.js";
+import { missingTicketNames } from "../../core/health/forecast/passive-resources.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { missingTicketNames } from "../../core/services/passive-resources.js";
 
 export interface TicketView extends TicketStatus {
   readonly name: string;

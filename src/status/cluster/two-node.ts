@@ -1,7 +1,7 @@
 /** The mode and the votes of a cluster of two nodes. */
 
-import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
-import { evaluateQuorum, maxWitnessVotes } from "../../core/quorum/quorum.js";
+import { evaluateQuorum, maxWitnessVotes } from "../../core/cluster/quorum/quorum.js";
+import { isAvailabilityMode } from "../../core/resources/fencing/availability-mode.js";
 import type { StatusModel } from "../model.js";
 
 export const ADD_WITNESS = "add a witness: crm cluster init qdevice --qnetd-hostname HOST";

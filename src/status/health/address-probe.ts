@@ -1,13 +1,13 @@
 /** The results of the address probe, and the services that it does not test. */
 
-import { planAddressProbes } from "../../core/address-probe/plan.js";
 import { formatStatedPort } from "../../core/cib/health/client-ports.js";
 import { type ProbedPort, type ProbeResult, untestedPorts } from "../../core/cib/health/probe-results.js";
+import type { ServiceAssessment } from "../../core/health/forecast/assessment.js";
+import { listNames } from "../../core/health/forecast/faults.js";
+import { planAddressProbes } from "../../core/health/probe/plan.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { listNames } from "../../core/services/faults.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
 import type { Assessment } from "./assessment.js";
 
 /** Returns the result that the holder of a service has reported, if any. */

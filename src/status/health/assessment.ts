@@ -1,13 +1,17 @@
-/** The assessment of the services (core/services/assessment.ts), and its summary of what the loss of a node would do. */
+/** The assessment of the services (core/health/forecast/assessment.ts), and its summary of what the loss of a node would do. */
 
 import { isDeepStrictEqual } from "node:util";
 import { nameInStatement } from "../../core/cib/setups/resource-names.js";
+import {
+  assessServices,
+  type ServiceAssessment,
+  withExpiredCertificates,
+} from "../../core/health/forecast/assessment.js";
+import { listNames } from "../../core/health/forecast/faults.js";
+import { isFatalLoss, type NodeLoss, type RiskyLoss } from "../../core/health/forecast/node-loss.js";
+import { listSubjects, mergeCaveats, withCaveat } from "../../core/health/forecast/standbys.js";
 import { subjectKey } from "../../core/model/subject.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { assessServices, type ServiceAssessment, withExpiredCertificates } from "../../core/services/assessment.js";
-import { listNames } from "../../core/services/faults.js";
-import { isFatalLoss, type NodeLoss, type RiskyLoss } from "../../core/services/node-loss.js";
-import { listSubjects, mergeCaveats, withCaveat } from "../../core/services/standbys.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
 import type { Verdict } from "../overview/schema.js";

@@ -15,7 +15,7 @@ import {
 import { append } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ProxyInstance } from "../../core/protocol/traffic.js";
-import { instanceViews } from "../../core/scheduler/current.js";
+import { instanceViews } from "../../core/resources/scheduler/current.js";
 import { nodeAttributes } from "../cluster/nodes.js";
 import type { StatusModel } from "../model.js";
 import { faultsOfBackend } from "./faults.js";

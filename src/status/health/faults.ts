@@ -4,9 +4,9 @@ import { type Backend, backendId } from "../../core/cib/health/backend-states.js
 import { listChecks } from "../../core/cib/health/checks.js";
 import { nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
+import type { LocatedFault } from "../../core/health/forecast/faults.js";
 import { getOwn, memoize } from "../../core/model/records.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import type { LocatedFault } from "../../core/services/faults.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
 
 export type FaultOf<Kind extends LocatedFault["kind"]> = LocatedFault & { readonly kind: Kind };
 

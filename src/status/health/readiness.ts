@@ -1,8 +1,8 @@
 /** The words for the faults that the nodes' readiness tests have found (core/cib/health/readiness.ts). */
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { nameInStatement } from "../../core/cib/setups/resource-names.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import { rootId } from "../../core/scheduler/resolve/settings.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
+import { rootId } from "../../core/resources/scheduler/resolve/settings.js";
 import type { FaultOf } from "./faults.js";
 
 /** Returns the fault as one line, such as `lb2 cannot take over web: eth1 has no carrier (vip)`. */

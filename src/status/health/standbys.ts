@@ -1,10 +1,10 @@
 /** The comparisons of the standbys with the holders, and the sentences about their gaps. */
 
 import type { Comparison, UntestedAspect } from "../../core/cib/health/comparisons.js";
+import { listNames } from "../../core/health/forecast/faults.js";
+import { comparisonOf } from "../../core/health/forecast/standbys.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import { listNames } from "../../core/services/faults.js";
-import { comparisonOf } from "../../core/services/standbys.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
 
 export type StandbyComparison = Comparison & { readonly service: ResourceId; readonly node: NodeName };
 

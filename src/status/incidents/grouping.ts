@@ -16,7 +16,7 @@ import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction, EventOf, JournalEvent } from "../../core/journal/event.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
-import type { SummaryLine } from "../../core/scheduler/graph.js";
+import type { SummaryLine } from "../../core/resources/scheduler/graph.js";
 import type { EntryGroup, IncidentKind } from "./incident.js";
 import { concludes, isPartOf, repeats } from "./summary-lines.js";
 

@@ -2,7 +2,7 @@
 
 import type { DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import { primitiveId } from "../../core/model/names.js";
-import type { SummaryLine } from "../../core/scheduler/graph.js";
+import type { SummaryLine } from "../../core/resources/scheduler/graph.js";
 
 /** Returns whether the action concerns the resource of the change, on one of its nodes. */
 export function isPartOf({ resource, node }: DispatchedAction, { subject, from, to }: SummaryLine): boolean {

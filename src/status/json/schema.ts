@@ -67,7 +67,7 @@ const NODE_LOSS = z.object({
   unmanaged: z.boolean().optional().describe("The service would fail because it is in maintenance."),
 });
 
-/** A `ServiceAssessment` (core/services/assessment.ts). */
+/** A `ServiceAssessment` (core/health/forecast/assessment.ts). */
 const SERVICE = z.object({
   id: z.string().describe("A top-level resource."),
   kind: z

@@ -1,8 +1,8 @@
 /** The answer of the live screen and the dashboard to "What if this node fails?". */
 
 import { nameInStatement } from "../../core/cib/setups/resource-names.js";
-import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { listNames } from "../../core/services/faults.js";
+import type { ServiceAssessment } from "../../core/health/forecast/assessment.js";
+import { listNames } from "../../core/health/forecast/faults.js";
 import { assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import type { Label } from "./schema.js";

@@ -1,6 +1,6 @@
 /** The node and link tables of the overview. */
 
-import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
+import { instanceViews, type NodeView } from "../../core/resources/scheduler/current.js";
 import { assessNodeFencing } from "../cluster/fencing-readiness.js";
 import { isUnreachable } from "../cluster/membership.js";
 import { nodeTone, plainPresence, standbyComment } from "../cluster/nodes.js";

@@ -6,14 +6,19 @@ import { namesNode, newestSighting, providerReport } from "../../core/cib/health
 import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { expandResourceName, setupNamed } from "../../core/cib/setups/resource-names.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
+import { describeRisk } from "../../core/health/forecast/node-loss.js";
+import { passiveResources } from "../../core/health/forecast/passive-resources.js";
 import { sum } from "../../core/model/collections.js";
 import { primitiveId, sortedNames } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
-import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
-import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
-import { describeRisk } from "../../core/services/node-loss.js";
-import { passiveResources } from "../../core/services/passive-resources.js";
+import {
+  type ActiveView,
+  type InstanceView,
+  instanceFlags,
+  instanceViews,
+} from "../../core/resources/scheduler/current.js";
+import type { PrimitiveSettings } from "../../core/resources/scheduler/resolve/settings.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import type { Assessment } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";

@@ -1,9 +1,9 @@
 /** The order of the service table: the worst problems first. */
 
 import { listChecks } from "../../core/cib/health/checks.js";
+import type { ServiceAssessment } from "../../core/health/forecast/assessment.js";
+import { isFatalLoss } from "../../core/health/forecast/node-loss.js";
 import type { ResourceId } from "../../core/model/names.js";
-import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { isFatalLoss } from "../../core/services/node-loss.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { primitivesWith } from "../problems/list.js";

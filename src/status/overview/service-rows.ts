@@ -1,14 +1,14 @@
 /** The service table of the overview: one row for each thing that clients use, under the name that the user gave it. */
 
 import { listSetups } from "../../core/cib/setups/setups.js";
+import type { ServiceAssessment } from "../../core/health/forecast/assessment.js";
+import { listNames } from "../../core/health/forecast/faults.js";
+import type { NodeLoss } from "../../core/health/forecast/node-loss.js";
+import { listReasons, listSubjects, withCaveat } from "../../core/health/forecast/standbys.js";
 import { at } from "../../core/model/collections.js";
 import { sortedNames } from "../../core/model/names.js";
-import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
-import { isHelper } from "../../core/scheduler/services.js";
-import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { listNames } from "../../core/services/faults.js";
-import type { NodeLoss } from "../../core/services/node-loss.js";
-import { listReasons, listSubjects, withCaveat } from "../../core/services/standbys.js";
+import { primitivesIn, type ResourceSettings } from "../../core/resources/scheduler/resolve/settings.js";
+import { isHelper } from "../../core/resources/scheduler/services.js";
 import { unprobedServices, untestedPortsOf } from "../health/address-probe.js";
 import { type Assessment, worstLoss } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";

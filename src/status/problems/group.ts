@@ -4,7 +4,7 @@ import { whyCommand } from "../../core/cib/setups/resource-names.js";
 import { at } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { Subject } from "../../core/model/subject.js";
-import { rootId } from "../../core/scheduler/resolve/settings.js";
+import { rootId } from "../../core/resources/scheduler/resolve/settings.js";
 import { type Assessment, assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { groupRepetitions, likewise, withoutTimesAndPids } from "../repetitions.js";

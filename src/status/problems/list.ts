@@ -1,9 +1,9 @@
 /** The one list of problems, which the status, `crm why`, the alerts and the dashboard filter. */
 
+import { isImpaired } from "../../core/health/forecast/assessment.js";
+import { isFatalLoss } from "../../core/health/forecast/node-loss.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
-import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
-import { isImpaired } from "../../core/services/assessment.js";
-import { isFatalLoss } from "../../core/services/node-loss.js";
+import { primitivesIn } from "../../core/resources/scheduler/resolve/settings.js";
 import { type Assessment, assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import { clusterProblems } from "./cluster-problems.js";

@@ -3,11 +3,11 @@
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import { isHaltedChange } from "../../core/cib/status.js";
+import { findUnknownExpectations } from "../../core/health/forecast/backend-advice.js";
 import { at } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import { awaitsItsTurn } from "../../core/scheduler/compile/changed-proxies.js";
-import { instanceViews } from "../../core/scheduler/current.js";
-import { findUnknownExpectations } from "../../core/services/backend-advice.js";
+import { awaitsItsTurn } from "../../core/resources/scheduler/compile/changed-proxies.js";
+import { instanceViews } from "../../core/resources/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { backendServers, serverName } from "../health/backends.js";
 import type { StatusModel } from "../model.js";

@@ -4,15 +4,20 @@ import { backendId } from "../../core/cib/health/backend-states.js";
 import type { Difference } from "../../core/cib/health/comparisons.js";
 import { providerReport } from "../../core/cib/health/provider-reports.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
+import { isImpaired } from "../../core/health/forecast/assessment.js";
+import { listExpiringCertificates } from "../../core/health/forecast/certificates.js";
+import type { Fault, LocatedFault } from "../../core/health/forecast/faults.js";
+import { passiveResources } from "../../core/health/forecast/passive-resources.js";
+import { comparisonOf } from "../../core/health/forecast/standbys.js";
 import type { Effect } from "../../core/journal/verdict-message.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { Subject } from "../../core/model/subject.js";
-import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import { isImpaired } from "../../core/services/assessment.js";
-import { listExpiringCertificates } from "../../core/services/certificates.js";
-import type { Fault, LocatedFault } from "../../core/services/faults.js";
-import { passiveResources } from "../../core/services/passive-resources.js";
-import { comparisonOf } from "../../core/services/standbys.js";
+import {
+  type ClusterView,
+  type InstanceView,
+  instanceViews,
+  type ResourceView,
+} from "../../core/resources/scheduler/current.js";
 import { type Assessment, essentialServices } from "../health/assessment.js";
 import { serverName } from "../health/backends.js";
 import { clusterFaults, competingPrimaries, type FaultOf, faultsOfBackend } from "../health/faults.js";

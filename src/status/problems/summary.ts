@@ -1,7 +1,7 @@
 /** The one-line summary of the problems, and the exit code of `crm_mon -s`. */
 
 import { printable } from "../../core/model/printable.js";
-import { instanceViews } from "../../core/scheduler/current.js";
+import { instanceViews } from "../../core/resources/scheduler/current.js";
 import { missingTickets } from "../cluster/tickets.js";
 import { assessmentOf, describeRedundancy } from "../health/assessment.js";
 import type { StatusJson } from "../json/schema.js";

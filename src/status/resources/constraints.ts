@@ -4,7 +4,7 @@ import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { isCliConstraint } from "../../core/cib/constraints/cli-constraints.js";
 import { hasExpired } from "../../core/cib/constraints/constraint-expiry.js";
 import { compareNames } from "../../core/model/names.js";
-import { expandLocation } from "../../core/scheduler/compile/locations.js";
+import { expandLocation } from "../../core/resources/scheduler/compile/locations.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 

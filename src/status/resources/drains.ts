@@ -1,16 +1,16 @@
 /** The connections that nodes still serve after an address has moved away (docs/internals/handover.md). */
 
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../core/addresses/handover/settings.js";
+import { stopLimitOf } from "../../core/addresses/handover/stop-limit.js";
 import { isDrainingStop } from "../../core/cib/agent-traits.js";
 import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../core/handover/settings.js";
-import { stopLimitOf } from "../../core/handover/stop-limit.js";
+import { listNames } from "../../core/health/forecast/faults.js";
 import { at, sum } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { memoize } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { tryView } from "../../core/scheduler/checked-view.js";
-import { findServices } from "../../core/scheduler/services.js";
-import { listNames } from "../../core/services/faults.js";
+import { tryView } from "../../core/resources/scheduler/checked-view.js";
+import { findServices } from "../../core/resources/scheduler/services.js";
 import { groupRepetitions } from "../repetitions.js";
 import { formatDate } from "../text/date.js";
 import { pluralize } from "../text/lines.js";

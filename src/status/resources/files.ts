@@ -5,10 +5,10 @@ import { registrationRemedy } from "../../core/cib/files/file-changes.js";
 import { type FileState, fileState, findExposedCopies, rolloutProgress } from "../../core/cib/files/file-status.js";
 import { findFile, type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
 import { EXPIRY_WARNING_MS } from "../../core/cib/health/served-certificates.js";
+import { adviseRenewal, describeExpiry, fileSource } from "../../core/health/forecast/certificates.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { adviseRenewal, describeExpiry, fileSource } from "../../core/services/certificates.js";
 import { describeUnloaded, findUnloaded } from "./unloaded-files.js";
 
 /** Has nothing that depends on the content. */

@@ -9,8 +9,11 @@ import { lastFailureKey, type OperationRecord } from "../../core/cib/status.js";
 import { compareNames, type NodeName, primitiveId, sortedKeys } from "../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../core/model/ocf.js";
 import { formatScore, INFINITY } from "../../core/model/score.js";
-import { instanceViews } from "../../core/scheduler/current.js";
-import type { FailureBan as ObservedBan, ObservedInstance } from "../../core/scheduler/observe/observation.js";
+import { instanceViews } from "../../core/resources/scheduler/current.js";
+import type {
+  FailureBan as ObservedBan,
+  ObservedInstance,
+} from "../../core/resources/scheduler/observe/observation.js";
 import type { DisplayOptions } from "../display-options.js";
 import { isHistoryShown, isShown } from "../filter.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";

@@ -4,7 +4,7 @@ import { nameInCommand } from "../../core/cib/setups/resource-names.js";
 import { at } from "../../core/model/collections.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
-import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
+import { primitivesIn, type ResourceSettings } from "../../core/resources/scheduler/resolve/settings.js";
 import type { StatusModel } from "../model.js";
 import { groupRepetitions, likewise } from "../repetitions.js";
 

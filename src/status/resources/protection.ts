@@ -1,7 +1,7 @@
 /** The resources that the protection model keeps waiting, and the options that undermine it. */
 import type { NodeName, ResourceId } from "../../core/model/names.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import { hasLeftCleanly } from "../../core/scheduler/input.js";
+import type { ClusterView } from "../../core/resources/scheduler/current.js";
+import { hasLeftCleanly } from "../../core/resources/scheduler/input.js";
 
 interface LeftRunning {
   readonly node: NodeName;

@@ -1,7 +1,7 @@
 /** Queries about the resources of the status model. */
 
 import type { Role } from "../../core/model/role.js";
-import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { instanceViews, type ResourceView } from "../../core/resources/scheduler/current.js";
 import type { StatusModel } from "../model.js";
 
 /** Finds a resource at any depth. The id of a clone's child resolves to the clone. */

@@ -1,6 +1,6 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
 
-import { backendCommand } from "../../core/services/backend-command.js";
+import { backendCommand } from "../../core/health/forecast/backend-command.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import {

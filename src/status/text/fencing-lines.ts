@@ -1,8 +1,8 @@
 /** The sections for failed, pending and successful fencing actions, newest first. */
 
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
-import { isResolved, visibleFencingHistory } from "../../core/fencing/summary.js";
 import { at } from "../../core/model/collections.js";
+import { isResolved, visibleFencingHistory } from "../../core/resources/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
 import { isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";

@@ -15,7 +15,7 @@ import {
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
-import type { SummaryLine } from "../../core/scheduler/graph.js";
+import type { SummaryLine } from "../../core/resources/scheduler/graph.js";
 import { describeFencing, fencingActionNoun } from "./fencing-lines.js";
 import type { Style } from "./lines.js";
 import { describeStall } from "./stall-lines.js";

@@ -1,7 +1,7 @@
 /** The state of the local node's links: the "Failed Links" section and the output of corosync-cfgtool. */
 
 import { linkCount, nodesById } from "../../core/cib/membership/membership-config.js";
-import type { LinkStatus } from "../../core/links/links.js";
+import type { LinkStatus } from "../../core/cluster/links/links.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { failedLinks, nodeId } from "../cluster/membership.js";
 import type { DisplayOptions } from "../display-options.js";

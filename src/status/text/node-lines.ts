@@ -5,11 +5,11 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
-import { describeLackOfDevices } from "../../core/fencing/plan.js";
-import { currentFencing } from "../../core/fencing/summary.js";
 import { compareNames, type NodeName, sortedKeys } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
-import type { NodeView } from "../../core/scheduler/current.js";
+import { describeLackOfDevices } from "../../core/resources/fencing/plan.js";
+import { currentFencing } from "../../core/resources/fencing/summary.js";
+import type { NodeView } from "../../core/resources/scheduler/current.js";
 import { nodeTone, plainPresence, standbyComment, userAttributes } from "../cluster/nodes.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";

@@ -3,11 +3,11 @@
 import { nodesById } from "../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { countedMembership, describeMissingVotes } from "../../core/client/missing-votes.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
+import { votersOf } from "../../core/cluster/quorum/quorum.js";
 import { sum } from "../../core/model/collections.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { votersOf } from "../../core/quorum/quorum.js";
 import { nodeId, voteCounts } from "../cluster/membership.js";
 import { formatDate } from "./date.js";
 import { underlined } from "./lines.js";

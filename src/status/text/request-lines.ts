@@ -9,7 +9,7 @@ import { pendingRequests } from "../../core/cib/status.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { memoize } from "../../core/model/records.js";
 import { describeRequest } from "../../core/protocol/activity.js";
-import { holdersOf } from "../../core/scheduler/move-request.js";
+import { holdersOf } from "../../core/resources/scheduler/move-request.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { item, type Line, styled } from "./lines.js";

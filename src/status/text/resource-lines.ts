@@ -17,7 +17,7 @@ import {
   instanceFlags,
   instanceViews,
   type ResourceView,
-} from "../../core/scheduler/current.js";
+} from "../../core/resources/scheduler/current.js";
 import { isUnreachable } from "../cluster/membership.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterResources } from "../filter.js";

@@ -1,8 +1,8 @@
 /** The output of `crm status` on a terminal: one line for each service, and then the problems. */
 
+import { listNames } from "../../core/health/forecast/faults.js";
 import { at, sum } from "../../core/model/collections.js";
-import { isHelper } from "../../core/scheduler/services.js";
-import { listNames } from "../../core/services/faults.js";
+import { isHelper } from "../../core/resources/scheduler/services.js";
 import { standbyNotes } from "../cluster/nodes.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";

@@ -1,7 +1,7 @@
 /** Assembles the sections of the text status in the order that `crm_mon` prints them. */
 
 import { listPaths } from "../../core/cib/files/managed-files.js";
-import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
+import { summarizeProtection } from "../../core/resources/scheduler/protection-summary.js";
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { describeArbitration, ticketViews } from "../cluster/tickets.js";
 import type { DisplayOptions, Section } from "../display-options.js";

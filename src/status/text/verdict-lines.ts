@@ -1,6 +1,6 @@
 /** The verdict that `crm status` prints above the sections of `crm_mon`. */
 
-import { listNames } from "../../core/services/faults.js";
+import { listNames } from "../../core/health/forecast/faults.js";
 import { describePorts, unprobedServices, untestedPortsOf } from "../health/address-probe.js";
 import { assessmentOf } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";

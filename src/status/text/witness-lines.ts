@@ -1,7 +1,7 @@
 /** The witness's line in the cluster summary, and the output of corosync-qdevice-tool(8). */
 
 import { nodesById, type TieBreaker } from "../../core/cib/membership/membership-config.js";
-import { memberNames } from "../../core/membership/view.js";
+import { memberNames } from "../../core/cluster/membership/view.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { witnessAddress, witnessWarning } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";

@@ -1,7 +1,12 @@
 /** The XML elements for primitives, groups and clones. */
 
 import { formatAgent } from "../../core/cib/configuration.js";
-import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import {
+  type GroupView,
+  type InstanceView,
+  instanceViews,
+  type ResourceView,
+} from "../../core/resources/scheduler/current.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { nodeId } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";

@@ -6,7 +6,7 @@
 
 import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
+import { instanceViews, type NodeView } from "../../core/resources/scheduler/current.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { dcVersion, nodeId } from "../cluster/membership.js";

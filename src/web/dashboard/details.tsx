@@ -1,8 +1,8 @@
 /** The dialog for the selected object. A modal dialog confines the keyboard focus, and restores it when it closes. */
 import type { ComponentChildren } from "preact";
 import { useContext, useLayoutEffect, useRef } from "preact/hooks";
+import { backendArguments } from "../../core/health/forecast/backend-command.js";
 import { shellLine } from "../../core/model/shell.js";
-import { backendArguments } from "../../core/services/backend-command.js";
 import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/schema.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";

@@ -2,11 +2,11 @@
 
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
+import type { MembershipEdit } from "../../core/cluster/quorum/membership-edits.js";
 import type { PlannedOperation } from "../../core/protocol/activity.js";
 import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../core/protocol/host-tasks.js";
 import type { Traffic, TrafficSample } from "../../core/protocol/traffic.js";
-import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
   count,
   DecodeError,

@@ -1,8 +1,8 @@
 /** Codecs for the cluster state that clients display (proto/cluster-state.proto). */
 
 import * as enums from "#enums";
-import type { LinkStatus } from "../../core/links/links.js";
-import type { FaultReport } from "../../core/membership/faults.js";
+import type { LinkStatus } from "../../core/cluster/links/links.js";
+import type { FaultReport } from "../../core/cluster/membership/faults.js";
 import {
   type ClusterState,
   type EtcdStatus,

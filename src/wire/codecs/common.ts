@@ -3,7 +3,7 @@
 import * as enums from "#enums";
 import type { Values } from "../../core/cib/configuration.js";
 import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
-import type { Member, View } from "../../core/membership/view.js";
+import type { Member, View } from "../../core/cluster/membership/view.js";
 import { REFUSAL_CODES } from "../../core/model/refusal.js";
 import type { Timing } from "../../core/model/timing.js";
 import type { ViewId } from "../../core/model/view-id.js";

@@ -1,7 +1,7 @@
 /** Codecs for heartbeats (proto/heartbeat.proto). */
 
 import * as enums from "#enums";
-import { type AnnouncedFault, FAULT_KINDS } from "../../core/membership/faults.js";
+import { type AnnouncedFault, FAULT_KINDS } from "../../core/cluster/membership/faults.js";
 import type {
   Absence,
   DownLinks,
@@ -12,7 +12,7 @@ import type {
   OverduePeer,
   PeerInfo,
   Stall,
-} from "../../core/membership/heartbeat.js";
+} from "../../core/cluster/membership/heartbeat.js";
 import {
   count,
   enumeration,

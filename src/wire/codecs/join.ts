@@ -1,7 +1,7 @@
 /** Codecs for the join protocol (proto/join.proto). */
 import * as enums from "#enums";
 import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
-import type { JoiningNode } from "../../core/joining/admission.js";
+import type { JoiningNode } from "../../core/cluster/joining/admission.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { bytes, count, enumeration, flag, list, name, number, record, text, union } from "../codec.js";

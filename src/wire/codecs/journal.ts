@@ -22,7 +22,7 @@ import {
 } from "../../core/journal/verdict-message.js";
 import type { Refusal } from "../../core/model/refusal.js";
 import { ADDRESS_FAMILIES } from "../../core/model/subject.js";
-import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/scheduler/graph.js";
+import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/resources/scheduler/graph.js";
 import {
   count,
   enumeration,

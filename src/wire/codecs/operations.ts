@@ -1,7 +1,7 @@
 /** Codecs for agent invocations and their results (proto/operations.proto). */
 import * as enums from "#enums";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/resources/fencing/agent-call.js";
 import { enumeration, number, record, text } from "../codec.js";
 import { stringMap } from "./common.js";
 import { agentName } from "./resources.js";

@@ -1,13 +1,12 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 
 import * as enums from "#enums";
-import { ATTEMPT_OUTCOMES, type PortAttempt, type ServicePort } from "../../core/address-probe/tasks.js";
 import type { IncomingMigration } from "../../core/cib/operations/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
-import type { EtcdTest } from "../../core/etcd/connection-test.js";
-import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
-import type { LastSeen } from "../../core/lease/takeover.js";
+import type { EtcdTest } from "../../core/cluster/etcd/connection-test.js";
+import type { LastSeen } from "../../core/cluster/lease/takeover.js";
+import { ATTEMPT_OUTCOMES, type PortAttempt, type ServicePort } from "../../core/health/probe/tasks.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../core/protocol/host-tasks.js";
 import type {
@@ -17,6 +16,7 @@ import type {
   RemainingTicketLeases,
 } from "../../core/protocol/peer-messages.js";
 import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
+import type { PowerCommandOrigin } from "../../core/resources/fencing/agent-call.js";
 import {
   type Codec,
   count,

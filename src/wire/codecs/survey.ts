@@ -1,7 +1,7 @@
 /** Codecs for the observations of the comparison of standbys (proto/survey.proto). */
 
 import * as enums from "#enums";
-import type { ProbedServer } from "../../core/address-probe/tasks.js";
+import type { ProbedServer } from "../../core/health/probe/tasks.js";
 import type {
   FirewallResult,
   FirewallTest,
@@ -9,7 +9,7 @@ import type {
   NodeSurveyRequest,
   ServiceGroup,
   SurveyedInterface,
-} from "../../core/survey/node-survey.js";
+} from "../../core/health/survey/node-survey.js";
 import {
   BACKEND_STATES,
   type Endpoint,
@@ -21,7 +21,7 @@ import {
   type SurveyedListener,
   type SurveyedReply,
   UNUSED_KINDS,
-} from "../../core/survey/survey.js";
+} from "../../core/health/survey/survey.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 import { agentName } from "./resources.js";
 

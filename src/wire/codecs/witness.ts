@@ -2,7 +2,7 @@
 
 import * as enums from "#enums";
 import type { RemovalRecord } from "../../core/cib/membership/credentials.js";
-import type { Fitness, RemainingClaim, WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
+import type { Fitness, RemainingClaim, WitnessRequest, WitnessResponse } from "../../core/cluster/witness/messages.js";
 import {
   bytes,
   count,

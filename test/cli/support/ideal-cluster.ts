@@ -16,7 +16,7 @@ import { type Primitive, primitivesOf } from "../../../src/core/cib/configuratio
 import { listChecks } from "../../../src/core/cib/health/checks.js";
 import type { Revision } from "../../../src/core/cib/revisions/revision.js";
 import type { OperationRecord } from "../../../src/core/cib/status.js";
-import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../src/core/cluster/joining/initial-configuration.js";
 import { OcfRc } from "../../../src/core/model/ocf.js";
 import { mapValues, pick } from "../../../src/core/model/records.js";
 import type { Request, RequestOf, Response } from "../../../src/core/protocol/client-api.js";

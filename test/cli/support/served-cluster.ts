@@ -1,8 +1,8 @@
 /** Simulated clusters that serve an address, alone or in front of a proxy. */
 import type { TestContext } from "node:test";
 import { inputWithSecrets } from "../../../src/core/client/scheduler-input.js";
-import { currentView } from "../../../src/core/scheduler/current.js";
-import { locations } from "../../../src/core/services/forecast.js";
+import { locations } from "../../../src/core/health/forecast/forecast.js";
+import { currentView } from "../../../src/core/resources/scheduler/current.js";
 import { SimulatedCluster } from "./simulated-cluster.js";
 
 export const ADDRESS =

@@ -25,9 +25,9 @@ import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-conf
 import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
 import type { JournalEntry } from "../../../src/core/journal/entry.js";
 import type { NodeState } from "../../../src/core/node/node.js";
-import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../src/core/protocol/host-io.js";
+import { runSchedulerJob } from "../../../src/core/resources/planner/scheduler-job.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { socketPath } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";

@@ -12,7 +12,7 @@ import { Argument } from "commander";
 import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
 import { labToolsMissing } from "../../../lab/common/tools.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
-import { FORM_NAMES, type Form, type Stack } from "../../unit/core/fencing/agent-kinds.js";
+import { FORM_NAMES, type Form, type Stack } from "../../unit/core/resources/fencing/agent-kinds.js";
 import { recordedCalls, savedMetadata, saveMetadata } from "./recorders.js";
 import { record } from "./recording.js";
 import { checkProfiles, compare, describeContext, type Recording } from "./report.js";

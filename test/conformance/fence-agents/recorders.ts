@@ -9,8 +9,8 @@ import { run, runOrFail } from "../../../lab/common/command.js";
 import { profileOf } from "../../../src/agents/fence-profile.js";
 import { type AgentMetadata, parseMetadata } from "../../../src/agents/metadata.js";
 import type { FenceAgentProfile } from "../../../src/core/cib/health/fence-agents.js";
-import { TARGET } from "../../unit/core/fencing/agent-kinds.js";
-import type { AgentCall } from "../../unit/core/fencing/call-meaning.js";
+import { TARGET } from "../../unit/core/resources/fencing/agent-kinds.js";
+import type { AgentCall } from "../../unit/core/resources/fencing/call-meaning.js";
 
 const AGENT_DIRECTORY = "/usr/sbin";
 /** A tool for administrators, and two agents that belong to Pacemaker. */

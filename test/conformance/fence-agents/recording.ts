@@ -11,7 +11,7 @@ import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { eventually } from "../../lab/support/eventually.js";
-import { deviceParams, type Form, type Stack, TARGET } from "../../unit/core/fencing/agent-kinds.js";
+import { deviceParams, type Form, type Stack, TARGET } from "../../unit/core/resources/fencing/agent-kinds.js";
 import { actionOf, declaredProfile, installRecorders, recordedCalls, savedMetadata } from "./recorders.js";
 
 const NODES: readonly string[] = ["lb1", TARGET];

@@ -10,8 +10,8 @@ import {
   expectedMeaning,
   type Form,
   type Stack,
-} from "../../unit/core/fencing/agent-kinds.js";
-import { type Meaning, meaningOf } from "../../unit/core/fencing/call-meaning.js";
+} from "../../unit/core/resources/fencing/agent-kinds.js";
+import { type Meaning, meaningOf } from "../../unit/core/resources/fencing/call-meaning.js";
 import { actionOf, declaredProfile, type RecordedCall } from "./recorders.js";
 
 const STACKS: readonly Stack[] = ["pacemaker", "quorate"];

@@ -10,7 +10,7 @@ import { run } from "../../../lab/common/command.js";
 import { createCommand, parseOrExit, parsePositiveInteger } from "../../../lab/common/command-line.js";
 import { Random } from "../../../sim/random.js";
 import { CLUSTER_PROPERTIES } from "../../../src/core/cib/options/registry.js";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";
 import { printXml } from "../../../src/formats/xml/printer.js";
 import { readXml } from "../../../src/formats/xml/reader.js";

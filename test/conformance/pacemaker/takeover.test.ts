@@ -12,7 +12,7 @@ import { programArgv } from "../../../lab/common/project.js";
 import { savedCluster } from "../../../src/cli/crm/configure/import-placement.js";
 import { forecastTakeover, keepPlacement } from "../../../src/core/change/imported-placement.js";
 import { nodeIdsByName } from "../../../src/core/cib/membership/membership-config.js";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { printCib } from "../../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";
 import { readCase } from "../scheduler/compare.js";

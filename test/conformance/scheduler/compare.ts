@@ -1,8 +1,8 @@
 /** Schedules one corpus case and compares the result with Pacemaker's. */
 import { readFileSync } from "node:fs";
 import { chooseTime } from "../../../src/cli/operations/simulation/simulation.js";
-import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import type { ScheduleInput } from "../../../src/core/resources/scheduler/input.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../src/formats/common/problem.js";
 import { inputPath, readExpected, type SuiteCase } from "../suite.js";

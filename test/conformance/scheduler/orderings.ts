@@ -1,5 +1,5 @@
 /** Checks that the orderings between state-changing actions in Pacemaker's transition graph also hold in ours. */
-import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
+import type { TransitionGraph } from "../../../src/core/resources/scheduler/graph.js";
 import { childOf, childrenOf, type XmlElement } from "../../../src/formats/xml/element.js";
 import { readXml } from "../../../src/formats/xml/reader.js";
 import { actionLabel, outcomeLabel } from "./outcome.js";

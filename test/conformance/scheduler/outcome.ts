@@ -2,7 +2,7 @@
  * The outcome of a transition: its state-changing actions, each as a label such as `start vip n1` or `fence reboot n2`.
  * Labels omit instance numbers, which are arbitrary for anonymous clones.
  */
-import type { Action, TransitionGraph } from "../../../src/core/scheduler/graph.js";
+import type { Action, TransitionGraph } from "../../../src/core/resources/scheduler/graph.js";
 
 const CHANGES = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload", "reload-agent", "fence"];
 

@@ -8,7 +8,7 @@ import { productionCore } from "../../../sim/node-core.js";
 import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { runScenario } from "../../../sim/scenario/run.js";
 import { parseSchedulerInput } from "../../../src/client/saved-json.js";
-import { runSchedulerJob, type SchedulerResult } from "../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerResult } from "../../../src/core/resources/planner/scheduler-job.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 

@@ -10,7 +10,7 @@ import { NodeFile } from "../../../src/daemon/config/node-file.js";
 import { parseQuorateYaml } from "../../../src/formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../src/formats/node-config/quorate-yaml-printer.js";
 import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
-import { membershipConfig } from "../../unit/core/quorum/membership-configs.js";
+import { membershipConfig } from "../../unit/core/cluster/quorum/membership-configs.js";
 import { logLines } from "../../unit/daemon/log-lines.js";
 import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 

@@ -9,7 +9,7 @@ import { Scenario } from "../../../sim/scenario/scenario.js";
 import { runVerb } from "../../../sim/scenario/verbs.js";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
 import type { SetupKind } from "../../../src/core/cib/setups/setup-owner.js";
-import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../src/core/cluster/joining/initial-configuration.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { crmStatements } from "../../../src/formats/crm/printer.js";
 import { applySetup } from "../../../src/formats/setups/configuration.js";

@@ -14,11 +14,11 @@ import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projec
 import type { Change } from "../../../src/core/change/change.js";
 import { describeImpact } from "../../../src/core/change/consequence.js";
 import { predictImpact } from "../../../src/core/change/predict.js";
+import { assessServices } from "../../../src/core/health/forecast/assessment.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
-import { fullText } from "../../../src/core/scheduler/explain/context.js";
-import { explainChecks } from "../../../src/core/scheduler/explain/explain.js";
-import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { assessServices } from "../../../src/core/services/assessment.js";
+import { fullText } from "../../../src/core/resources/scheduler/explain/context.js";
+import { explainChecks } from "../../../src/core/resources/scheduler/explain/explain.js";
+import { runScheduler } from "../../../src/core/resources/scheduler/pipeline.js";
 import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
 import { statusJson } from "../../../src/status/json/json.js";
 import { buildStatusModel, type StatusModel } from "../../../src/status/model.js";

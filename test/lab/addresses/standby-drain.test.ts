@@ -7,7 +7,7 @@ import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { proxiedSite } from "../../../lab/services/proxied-site.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
-import { hasResumableStop } from "../../../src/core/handover/resumable-stop.js";
+import { hasResumableStop } from "../../../src/core/addresses/handover/resumable-stop.js";
 import { listDrains } from "../../../src/status/resources/drains.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";

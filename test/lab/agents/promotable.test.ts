@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { Cluster, isMember } from "../../../lab/cluster/cluster.js";
-import { instanceViews } from "../../../src/core/scheduler/current.js";
+import { instanceViews } from "../../../src/core/resources/scheduler/current.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { issueAndRenew, letsEncrypt } from "../../../lab/examples/lets-encrypt.js";
 import { Site } from "../../../lab/examples/site.js";
-import { assessServices } from "../../../src/core/services/assessment.js";
+import { assessServices } from "../../../src/core/health/forecast/assessment.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
-import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
-import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
+import type { Heartbeat } from "../../../src/core/cluster/membership/heartbeat.js";
 import type { DiskRecord, NodeEffect } from "../../../src/core/protocol/host-io.js";
+import { runSchedulerJob } from "../../../src/core/resources/planner/scheduler-job.js";
 import { type EffectHandlers, Loop } from "../../../src/daemon/loop.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { Inbox } from "./inbox.js";

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
+const CORE_GROUPS = ["addresses", "cluster", "health", "resources"];
+
 const read = (file: string) => readFileSync(file, "utf8");
 
 function foldersOf(directory: string): string[] {
@@ -29,7 +31,10 @@ test("the source tree lists every folder of src, and only folders that exist", (
 });
 
 test("the folders of the core are listed", () => {
-  assert.deepEqual(listedUnder("| Folder | Responsibility |").sort(), foldersOf("src/core"));
+  const folders = foldersOf("src/core").flatMap((folder) =>
+    CORE_GROUPS.includes(folder) ? foldersOf(`src/core/${folder}`).map((each) => `${folder}/${each}`) : folder,
+  );
+  assert.deepEqual(listedUnder("| Folder | Responsibility |").sort(), folders);
 });
 
 test("the subsystems are listed in their order", () => {

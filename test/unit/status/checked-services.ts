@@ -1,7 +1,7 @@
 /** Hand-written states in which lb1 holds the addresses of services that have one check each. */
 import { primitivesOf } from "../../../src/core/cib/configuration.js";
 import { NO_CONDITIONS } from "../../../src/core/cib/health/conditions.js";
-import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../src/core/cluster/joining/initial-configuration.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import { mapValues } from "../../../src/core/model/records.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";

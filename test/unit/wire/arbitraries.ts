@@ -1,7 +1,6 @@
 /** Generators of every wire type, for the round-trip tests. Each union has one generator per kind. */
 
 import * as fc from "fast-check";
-import { ATTEMPT_OUTCOMES } from "../../../src/core/address-probe/tasks.js";
 import type {
   Condition,
   Configuration,
@@ -34,18 +33,19 @@ import type {
   QuorumStatus,
 } from "../../../src/core/cib/status.js";
 import type { StatusChange } from "../../../src/core/cib/status-changes.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
+import type { Heartbeat } from "../../../src/core/cluster/membership/heartbeat.js";
+import type { MembershipEdit } from "../../../src/core/cluster/quorum/membership-edits.js";
+import { ATTEMPT_OUTCOMES } from "../../../src/core/health/probe/tasks.js";
+import { BACKEND_STATES, REPLY_GRADES } from "../../../src/core/health/survey/survey.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import { DOUBT_REASONS, type JournalEvent } from "../../../src/core/journal/event.js";
 import { EFFECTS, MESSAGE_LEVELS } from "../../../src/core/journal/verdict-message.js";
-import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
 import { ADDRESS_FAMILIES, PROTOCOLS, type Subject } from "../../../src/core/model/subject.js";
 import { type Announcement, REJECTION_REASONS } from "../../../src/core/protocol/announcement.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { HOST_CHANGES, HOST_QUERIES } from "../../../src/core/protocol/host-tasks.js";
-import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
-import { BACKEND_STATES, REPLY_GRADES } from "../../../src/core/survey/survey.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/resources/fencing/agent-call.js";
 import type { JoinFrame, JoinToken } from "../../../src/wire/codecs/join.js";
 import type { SentMessage } from "../../../src/wire/codecs/peer.js";
 import type { WitnessFrame } from "../../../src/wire/codecs/witness.js";

@@ -23,7 +23,7 @@ import { NOTIFY_DESCRIPTION } from "./description.js";
 
 /**
  * Waiting keeps consecutive events in order. A command that takes longer continues in the background. The scheduler asks
- * for a longer wait if a stop depends on the command (core/scheduler/sequence/notify-scripts.ts).
+ * for a longer wait if a stop depends on the command (core/resources/scheduler/sequence/notify-scripts.ts).
  */
 const WAIT_MS: Millis = 10_000;
 

@@ -8,7 +8,7 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { MAY_RESUME } from "../../../core/handover/resumable-stop.js";
+import { MAY_RESUME } from "../../../core/addresses/handover/resumable-stop.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";

@@ -6,7 +6,7 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { resumableStopAttribute } from "../../../core/handover/resumable-stop.js";
+import { resumableStopAttribute } from "../../../core/addresses/handover/resumable-stop.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import type { AgentCall } from "../agent.js";

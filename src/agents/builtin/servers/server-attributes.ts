@@ -1,12 +1,12 @@
 /** The node attributes in which a proxy reports the servers of its backends, and the limit of its stop. */
 
+import { stopLimitAttribute } from "../../../core/addresses/handover/stop-limit.js";
 import {
   type BackendCounts,
   backendAttributes,
   checkIntervalAttribute,
 } from "../../../core/cib/health/backend-attributes.js";
 import type { DownReason } from "../../../core/cib/health/server-attributes.js";
-import { stopLimitAttribute } from "../../../core/handover/stop-limit.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { AgentCall } from "../agent.js";

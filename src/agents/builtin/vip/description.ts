@@ -1,4 +1,4 @@
-import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/handover/settings.js";
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/addresses/handover/settings.js";
 import { type AgentDescription, parameter } from "../description.js";
 
 export const VIP_DESCRIPTION: AgentDescription = {

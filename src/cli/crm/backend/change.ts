@@ -9,7 +9,7 @@ import {
 } from "../../../core/cib/health/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
+import { describeSuspension, unmonitoredNodes } from "../../../core/resources/scheduler/suspension.js";
 import { mayRunResources } from "../../../status/cluster/two-node.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/health/backends.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";

@@ -6,7 +6,7 @@
  */
 
 import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/health/server-states.js";
-import { backendCommand } from "../../../core/services/backend-command.js";
+import { backendCommand } from "../../../core/health/forecast/backend-command.js";
 import { type BackendServer, describeServerState, serverName } from "../../../status/health/backends.js";
 import { usageError } from "../../common/command-error.js";
 import { multiLine } from "../../common/output.js";

@@ -9,9 +9,9 @@ import {
   isBackendName,
 } from "../../../core/cib/health/backend-expectations.js";
 import { type Backend, backendId, expectationOf, expectationsOf } from "../../../core/cib/health/backend-states.js";
+import { backendsOfMembers, findUnknownExpectations } from "../../../core/health/forecast/backend-advice.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { backendsOfMembers, findUnknownExpectations } from "../../../core/services/backend-advice.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import type { CommandContext, Session } from "../../operations/session.js";

@@ -15,11 +15,11 @@ import { mapSets } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";
 import { mapParams } from "../../../core/cib/secrets/passwords.js";
-import { fenceDevices } from "../../../core/fencing/device.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../../core/cluster/quorum/membership-edits.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn, mapValues } from "../../../core/model/records.js";
 import { shellLine, shellQuote } from "../../../core/model/shell.js";
-import { applyMembershipEdits, type MembershipEdit } from "../../../core/quorum/membership-edits.js";
+import { fenceDevices } from "../../../core/resources/fencing/device.js";
 import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 

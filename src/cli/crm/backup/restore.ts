@@ -23,7 +23,7 @@ import { migrateUniqueUnitClones } from "../../../core/cib/migrations/unique-uni
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { referencedSecrets } from "../../../core/cib/secrets/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
-import { DEFAULT_TOKEN_TTL_MS, quorumForSize } from "../../../core/joining/admission.js";
+import { DEFAULT_TOKEN_TTL_MS, quorumForSize } from "../../../core/cluster/joining/admission.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

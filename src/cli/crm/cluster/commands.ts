@@ -1,14 +1,14 @@
 /** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
 
 import { clusterProperty } from "../../../core/cib/options/registry.js";
-import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
-import { claimExpiredAt, gatedClaimMs, leaseExpiredAt } from "../../../core/lease/timing.js";
-import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
-import { memberNames } from "../../../core/membership/view.js";
+import { claimExpiredAt, gatedClaimMs, leaseExpiredAt } from "../../../core/cluster/lease/timing.js";
+import { HEARTBEATS_PER_TOKEN } from "../../../core/cluster/membership/state.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { watchdogTimeout } from "../../../core/resources/fencing/watchdog.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { CommandEnded, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

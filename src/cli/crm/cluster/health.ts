@@ -5,10 +5,10 @@
  */
 
 import { isKeptApart } from "../../../core/client/missing-votes.js";
+import { isImpaired } from "../../../core/health/forecast/assessment.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { isImpaired } from "../../../core/services/assessment.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { failedLinks } from "../../../status/cluster/membership.js";
 import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/health/assessment.js";

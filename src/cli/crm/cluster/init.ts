@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
-import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../core/cluster/joining/initial-configuration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { shellQuote } from "../../../core/model/shell.js";

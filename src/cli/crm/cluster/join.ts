@@ -17,13 +17,13 @@ import {
 import { findBlockedPorts } from "../../../client/join-path-test.js";
 import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { hasJoined } from "../../../core/client/join-progress.js";
-import { isAvailabilityMode } from "../../../core/fencing/availability-mode.js";
-import { type JoiningNode, NEW_TOKEN_HINT } from "../../../core/joining/admission.js";
-import { memberNames } from "../../../core/membership/view.js";
+import { type JoiningNode, NEW_TOKEN_HINT } from "../../../core/cluster/joining/admission.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { isAvailabilityMode } from "../../../core/resources/fencing/availability-mode.js";
 import {
   alreadyExists,
   CommandError,

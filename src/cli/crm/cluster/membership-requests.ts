@@ -5,8 +5,8 @@
 import type { Values } from "../../../core/cib/configuration.js";
 import { linkCount, type MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
+import type { MembershipEdit } from "../../../core/cluster/quorum/membership-edits.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
-import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import type { CommandContext } from "../../operations/session.js";
 

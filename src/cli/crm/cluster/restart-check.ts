@@ -2,10 +2,10 @@
  * The checks around `crm cluster restart`. The daemon cannot refuse a restart itself, because systemd is waiting for
  * its exit.
  */
-import { memberNames } from "../../../core/membership/view.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
+import { strandedMembers } from "../../../core/cluster/quorum/stranded-members.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { strandedMembers } from "../../../core/quorum/stranded-members.js";
 import { commandFailed } from "../../common/command-error.js";
 import { waitForState } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";

@@ -8,12 +8,12 @@
 import { describeImpact } from "../../../core/change/consequence.js";
 import { blockedStops } from "../../../core/change/predict.js";
 import { isWithdrawable, stopPhaseOf, stoppingMembers } from "../../../core/cib/node-stops.js";
+import { forecast } from "../../../core/health/forecast/forecast.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState, RequestOf } from "../../../core/protocol/client-api.js";
-import { forecast } from "../../../core/services/forecast.js";
 import {
   asCommandError,
   CommandError,

@@ -1,6 +1,6 @@
 /** `crm cluster token`: creates, lists and revokes join tokens. The history and the journal show only their ids. */
 import { keyId, parseJoinToken } from "../../../client/join-client.js";
-import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/admission.js";
+import { DEFAULT_TOKEN_TTL_MS } from "../../../core/cluster/joining/admission.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import { formatDate } from "../../../status/text/date.js";

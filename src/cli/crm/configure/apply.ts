@@ -19,7 +19,7 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { currentView } from "../../../core/scheduler/current.js";
+import { currentView } from "../../../core/resources/scheduler/current.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { findNewAlerts, testNewAlerts } from "../../operations/alert-tests.js";

@@ -3,12 +3,12 @@
 import { forecastTakeover, stateAfterProbes } from "../../../core/change/imported-placement.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import { type Location, locations, NOWHERE } from "../../../core/health/forecast/forecast.js";
+import { forecastNodeFailures, type NodeEvent, type NodeFailure } from "../../../core/health/forecast/node-failures.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { currentView } from "../../../core/scheduler/current.js";
-import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
-import { type Location, locations, NOWHERE } from "../../../core/services/forecast.js";
-import { forecastNodeFailures, type NodeEvent, type NodeFailure } from "../../../core/services/node-failures.js";
+import { currentView } from "../../../core/resources/scheduler/current.js";
+import { transitionSummary } from "../../../core/resources/scheduler/explain/summary.js";
 import { readCib } from "../../../formats/cib-xml/reader.js";
 import { CommandError } from "../../common/command-error.js";
 import { documentState } from "../../operations/backends/file-state.js";

@@ -9,7 +9,7 @@ import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../../core/resources/scheduler/input.js";
 import { CommandEnded, invalidConfiguration, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { stepsTo } from "../../operations/changes/change.js";

@@ -18,9 +18,9 @@ import { definedNames, effectiveValues } from "../../../core/cib/options/attribu
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import type { Path } from "../../../core/cib/path.js";
 import type { AppliedFile } from "../../../core/cib/revisions/revision.js";
-import type { DeclaredDevice } from "../../../core/fencing/declaration.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { DeclaredDevice } from "../../../core/resources/fencing/declaration.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
 import type { TokenFile } from "../../../formats/common/token-file.js";

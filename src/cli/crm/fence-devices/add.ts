@@ -10,21 +10,21 @@ import { clusterProperty } from "../../../core/cib/options/registry.js";
 import type { Revision, SecretValues } from "../../../core/cib/revisions/revision.js";
 import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
 import { lookUpSecret, SECRET_PLACEHOLDER } from "../../../core/cib/secrets/secret-values.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import { mapValues } from "../../../core/model/records.js";
+import { shellQuote } from "../../../core/model/shell.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import {
   DeclarationError,
   type DeclaredDevice,
   declareDevices,
   passwordParameter,
   withDevices,
-} from "../../../core/fencing/declaration.js";
-import { fenceDevices, leavesRunning } from "../../../core/fencing/device.js";
-import { hasEnabledDevice } from "../../../core/fencing/plan.js";
-import { SBD_PROBLEMS, sbdProblem } from "../../../core/fencing/sbd.js";
-import { findTopologyLevels } from "../../../core/fencing/topology.js";
-import { sortedKeys } from "../../../core/model/names.js";
-import { mapValues } from "../../../core/model/records.js";
-import { shellQuote } from "../../../core/model/shell.js";
-import type { ClusterState } from "../../../core/protocol/client-api.js";
+} from "../../../core/resources/fencing/declaration.js";
+import { fenceDevices, leavesRunning } from "../../../core/resources/fencing/device.js";
+import { hasEnabledDevice } from "../../../core/resources/fencing/plan.js";
+import { SBD_PROBLEMS, sbdProblem } from "../../../core/resources/fencing/sbd.js";
+import { findTopologyLevels } from "../../../core/resources/fencing/topology.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { ChangeStands, CommandError, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

@@ -4,10 +4,10 @@ import { profileOf } from "../../../agents/fence-profile.js";
 import type { AgentMetadata } from "../../../agents/metadata.js";
 import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import type { Values } from "../../../core/cib/configuration.js";
-import type { FenceDeclaration, FenceTarget } from "../../../core/fencing/declaration.js";
-import { hasProfile } from "../../../core/fencing/profile.js";
 import { parseFenceSwitch } from "../../../core/model/boolean.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
+import type { FenceDeclaration, FenceTarget } from "../../../core/resources/fencing/declaration.js";
+import { hasProfile } from "../../../core/resources/fencing/profile.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import type { Invocation } from "../command.js";
 

@@ -4,7 +4,7 @@ import {
   type FenceDeclaration,
   passwordParameter,
   requirePasswordParameter,
-} from "../../../core/fencing/declaration.js";
+} from "../../../core/resources/fencing/declaration.js";
 import { usageError } from "../../common/command-error.js";
 import { checkPassword, readPasswordFile } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";

@@ -1,8 +1,5 @@
 /** Reports the canary test of a rollout, and asks whether its losses are intended. */
-import { findCoverage } from "../../../core/canary/coverage.js";
-import { planCanary } from "../../../core/canary/plan.js";
-import { takeSample } from "../../../core/canary/sample.js";
-import { findStatedChanges } from "../../../core/canary/stated-changes.js";
+
 import { predictReloads, reloadedResources } from "../../../core/change/reloads.js";
 import { keysOf, listRecords } from "../../../core/cib/applied-file/record.js";
 import {
@@ -16,14 +13,18 @@ import {
 import { CLIENT_PORTS } from "../../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../../core/cib/health/probe-results.js";
 import { NEW_NODE_STATUS } from "../../../core/cib/status.js";
+import { findCoverage } from "../../../core/health/canary/coverage.js";
+import { planCanary } from "../../../core/health/canary/plan.js";
+import { takeSample } from "../../../core/health/canary/sample.js";
+import { findStatedChanges } from "../../../core/health/canary/stated-changes.js";
+import { assessServices } from "../../../core/health/forecast/assessment.js";
+import { portCommand } from "../../../core/health/forecast/fault-texts.js";
+import { listNames } from "../../../core/health/forecast/faults.js";
+import { NO_REPEATS } from "../../../core/health/survey/survey.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, RequestOf } from "../../../core/protocol/client-api.js";
-import { findServices } from "../../../core/scheduler/services.js";
-import { assessServices } from "../../../core/services/assessment.js";
-import { portCommand } from "../../../core/services/fault-texts.js";
-import { listNames } from "../../../core/services/faults.js";
-import { NO_REPEATS } from "../../../core/survey/survey.js";
+import { findServices } from "../../../core/resources/scheduler/services.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring, usageError } from "../../common/command-error.js";
 import { surveyNode } from "../../operations/address-probe.js";

@@ -1,13 +1,14 @@
 /** The words for what the canary test has tested on each port, and for the checks that would test the rest. */
-import type { Coverage } from "../../../core/canary/coverage.js";
-import type { PortCheck } from "../../../core/canary/plan.js";
-import { divideGaps, type PortGap, type Touch } from "../../../core/canary/touched-gaps.js";
+
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { Gap, Page, PortCoverage } from "../../../core/cib/files/canary-report.js";
 import { addressesOf, listSetups } from "../../../core/cib/setups/setups.js";
+import type { Coverage } from "../../../core/health/canary/coverage.js";
+import type { PortCheck } from "../../../core/health/canary/plan.js";
+import { divideGaps, type PortGap, type Touch } from "../../../core/health/canary/touched-gaps.js";
+import { listNames } from "../../../core/health/forecast/faults.js";
 import { at } from "../../../core/model/collections.js";
 import { shellLine, shellQuote } from "../../../core/model/shell.js";
-import { listNames } from "../../../core/services/faults.js";
 import { readSetup } from "../../../formats/setups/stored.js";
 import type { Session } from "../../operations/session.js";
 

@@ -1,9 +1,9 @@
 /** Asks before a rollout deletes a file whose loss nothing would test. The file may be missing by accident. */
 
 import { type FileUpdate, findFile, type ManagedFile } from "../../../core/cib/files/managed-files.js";
+import type { SurveyedCertificate } from "../../../core/health/survey/survey.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { SurveyedCertificate } from "../../../core/survey/survey.js";
 import type { Confirmation } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import { surveyBaseline } from "./canary.js";

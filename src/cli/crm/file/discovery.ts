@@ -2,7 +2,7 @@
 import { isNormalPath } from "../../../core/cib/files/file-changes.js";
 import { linkTarget } from "../../../core/cib/files/links.js";
 import { findFile } from "../../../core/cib/files/managed-files.js";
-import { memberNames } from "../../../core/membership/view.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ProxyInput } from "../../../core/protocol/file-tasks.js";

@@ -2,7 +2,7 @@
 import { inputListerOf } from "../../../core/cib/agent-traits.js";
 import { primitivesOf } from "../../../core/cib/configuration.js";
 import { nameInCommand } from "../../../core/cib/setups/resource-names.js";
-import { memberNames } from "../../../core/membership/view.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -3,9 +3,9 @@
 import { resolve } from "node:path";
 import { noPreviousVersion } from "../../../core/cib/files/file-changes.js";
 import { findFile, type ManagedFile, resourcesOf, valuesOn } from "../../../core/cib/files/managed-files.js";
+import { formatExpiry } from "../../../core/health/forecast/certificates.js";
 import type { RolloutEvent } from "../../../core/journal/rollout-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { formatExpiry } from "../../../core/services/certificates.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
 import { type FileRow, fileProblems, fileRows } from "../../../status/resources/files.js";
 import { formatDate } from "../../../status/text/date.js";

@@ -3,22 +3,22 @@
  * transition. Only the node that was DC at the time has that input.
  */
 import { readSavedSchedulerInput } from "../../../client/saved-scheduler-input.js";
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../../core/resources/scheduler/input.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
 import { findTransition, readJournal } from "./journal.js";
 
 export async function showScores(reference: string, call: Invocation): Promise<void> {
-  const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
-  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const { scoreLines } = await import("../../../core/resources/scheduler/explain/scores.js");
+  const { runScheduler } = await import("../../../core/resources/scheduler/pipeline.js");
   const lines = scoreLines(runScheduler(await loadSchedulerInput(reference, call)));
   call.session.print(["Assignment Scores:", ...lines.map((text) => `  * ${text}`)]);
 }
 
 export async function showGraph(reference: string, call: Invocation): Promise<void> {
   const { printDot } = await import("../../operations/simulation/graph-formats.js");
-  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const { runScheduler } = await import("../../../core/resources/scheduler/pipeline.js");
   const { graph } = runScheduler(await loadSchedulerInput(reference, call));
   call.session.print(printDot(graph).trimEnd().split("\n"));
 }

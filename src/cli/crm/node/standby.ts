@@ -1,15 +1,15 @@
 /** `crm node standby`. */
 
 import { isDeepStrictEqual } from "node:util";
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/addresses/handover/settings.js";
 import { applyChanges } from "../../../core/change/predict.js";
 import { isAddressAgent, traitsOf } from "../../../core/cib/agent-traits.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
-import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/handover/settings.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
-import { tryView } from "../../../core/scheduler/checked-view.js";
+import { tryView } from "../../../core/resources/scheduler/checked-view.js";
 import { asCommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { type Standby, standbyRequests } from "../../operations/node-attributes.js";

@@ -2,7 +2,7 @@
 
 import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import { listChecks } from "../../../core/cib/health/checks.js";
-import { memberNames } from "../../../core/membership/view.js";
+import { memberNames } from "../../../core/cluster/membership/view.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";

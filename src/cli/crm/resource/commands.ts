@@ -10,8 +10,8 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
-import { resolve } from "../../../core/scheduler/resolve/resolve.js";
-import { describeSuspension } from "../../../core/scheduler/suspension.js";
+import { resolve } from "../../../core/resources/scheduler/resolve/resolve.js";
+import { describeSuspension } from "../../../core/resources/scheduler/suspension.js";
 import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -195,7 +195,7 @@ async function showOperations({ args: [word, node], session }: Invocation): Prom
 }
 
 async function showScores({ session }: Invocation): Promise<void> {
-  const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
+  const { scoreLines } = await import("../../../core/resources/scheduler/explain/scores.js");
   session.print(scoreLines(await scheduleCurrentState(await session.state())));
 }
 

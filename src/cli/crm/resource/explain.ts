@@ -29,7 +29,7 @@ async function explainCommand({ args, session }: Invocation): Promise<void> {
   const state = await session.state();
   const resource = requireResourceOrHistory(state, args[0] ?? "", "service");
   const node = args[1] === undefined ? undefined : requireNode(state, args[1]);
-  const { explainNode, explainPlacement } = await import("../../../core/scheduler/explain/explain.js");
+  const { explainNode, explainPlacement } = await import("../../../core/resources/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
   session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
   session.print(missingVotesLines(state));

@@ -9,7 +9,7 @@ import { failureAttributes } from "../../../core/cib/operations/failure-attribut
 import { setupNamed } from "../../../core/cib/setups/resource-names.js";
 import { formatScore, parseScore } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
-import { failCountAttributes } from "../../../core/transition/clear-history.js";
+import { failCountAttributes } from "../../../core/resources/transition/clear-history.js";
 import { usageError } from "../../common/command-error.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../../operations/fail-counts.js";
 import { requireNode, requirePrimitives } from "../../operations/object-names.js";

@@ -5,8 +5,8 @@ import type { Edit } from "../../../core/cib/editing/edits.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ClusterState, RequestOf } from "../../../core/protocol/client-api.js";
-import { tryView } from "../../../core/scheduler/checked-view.js";
-import { describeImmobileClone } from "../../../core/scheduler/move-request.js";
+import { tryView } from "../../../core/resources/scheduler/checked-view.js";
+import { describeImmobileClone } from "../../../core/resources/scheduler/move-request.js";
 import { unsafe } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 

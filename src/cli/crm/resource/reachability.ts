@@ -1,13 +1,13 @@
 /** `crm why` repeats the address probe, because the status takes some seconds to confirm a failure. */
 
-import { ATTEMPT_TIMEOUT_MS, type PortRequest } from "../../../core/address-probe/tasks.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
 import { formatClientPort } from "../../../core/cib/health/client-ports.js";
 import { includesEndpoint, isSamePort } from "../../../core/cib/health/probe-results.js";
+import type { ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { adviseOnProbe, portCommand } from "../../../core/health/forecast/fault-texts.js";
+import { ATTEMPT_TIMEOUT_MS, type PortRequest } from "../../../core/health/probe/tasks.js";
+import { EMPTY_SURVEY, type Endpoint, type Survey, urlOf } from "../../../core/health/survey/survey.js";
 import { at } from "../../../core/model/collections.js";
-import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnProbe, portCommand } from "../../../core/services/fault-texts.js";
-import { EMPTY_SURVEY, type Endpoint, type Survey, urlOf } from "../../../core/survey/survey.js";
 import { describePorts } from "../../../status/health/address-probe.js";
 import type { StatusModel } from "../../../status/model.js";
 import type { Finding } from "../../../status/problems/group.js";

@@ -1,13 +1,13 @@
 /** The part of `crm why` that says how each standby compares with the holder. */
 
 import type { Comparison } from "../../../core/cib/health/comparisons.js";
+import type { ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { adviseOnDifference } from "../../../core/health/forecast/fault-texts.js";
+import { listNames } from "../../../core/health/forecast/faults.js";
+import { comparedServices, comparisonOf, describeLacks } from "../../../core/health/forecast/standbys.js";
 import { at } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
-import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnDifference } from "../../../core/services/fault-texts.js";
-import { listNames } from "../../../core/services/faults.js";
-import { comparedServices, comparisonOf, describeLacks } from "../../../core/services/standbys.js";
 import { describeArpDoubt, describeUntested } from "../../../status/health/standbys.js";
 import type { StatusModel } from "../../../status/model.js";
 import type { Detail } from "./why-detail.js";

@@ -6,6 +6,12 @@
 import { listChecks } from "../../../core/cib/health/checks.js";
 import { cleanupCommand, nameInCommand } from "../../../core/cib/setups/resource-names.js";
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
+import { isImpaired, type ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { adviseExpectation } from "../../../core/health/forecast/backend-advice.js";
+import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/health/forecast/fault-texts.js";
+import { isAbsence } from "../../../core/health/forecast/faults.js";
+import type { NodeLoss } from "../../../core/health/forecast/node-loss.js";
+import { comparedServices } from "../../../core/health/forecast/standbys.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
 import { memoize } from "../../../core/model/records.js";
@@ -17,14 +23,8 @@ import {
   explainProtection,
   explainState,
   type Paragraph,
-} from "../../../core/scheduler/explain/explain.js";
-import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
-import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseExpectation } from "../../../core/services/backend-advice.js";
-import { adviseOnFaults, FAULT_TEXTS, textOf } from "../../../core/services/fault-texts.js";
-import { isAbsence } from "../../../core/services/faults.js";
-import type { NodeLoss } from "../../../core/services/node-loss.js";
-import { comparedServices } from "../../../core/services/standbys.js";
+} from "../../../core/resources/scheduler/explain/explain.js";
+import type { SchedulerRun } from "../../../core/resources/scheduler/pipeline.js";
 import { standbyNotes } from "../../../status/cluster/nodes.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";

@@ -2,11 +2,11 @@
 
 import { includesAny } from "../../../core/change/watch.js";
 import type { Resource } from "../../../core/cib/configuration.js";
+import { assessServices, type ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { comparedServices } from "../../../core/health/forecast/standbys.js";
 import { at } from "../../../core/model/collections.js";
 import { sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
-import { comparedServices } from "../../../core/services/standbys.js";
 import {
   describeArpDoubt,
   describeUntested,

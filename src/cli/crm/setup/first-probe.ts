@@ -1,10 +1,10 @@
 /** Tries a set-up through its addresses. A local check passes despite a firewall or a wrong `bind`. */
 import { includesPort } from "../../../core/cib/health/probe-results.js";
+import type { ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { adviseOnProbe } from "../../../core/health/forecast/fault-texts.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnProbe } from "../../../core/services/fault-texts.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
 import { describeDoubt, describeRound, type ProbeRound, probeAll, probeNow } from "../../operations/address-probe.js";

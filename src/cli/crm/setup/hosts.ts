@@ -5,7 +5,7 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { shellLine, shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { HOST_QUERIES, HostProgram, HostReport } from "../../../core/protocol/host-tasks.js";
-import { currentView } from "../../../core/scheduler/current.js";
+import { currentView } from "../../../core/resources/scheduler/current.js";
 import { CommandError, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";

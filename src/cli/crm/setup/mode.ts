@@ -4,18 +4,18 @@ import { DRIVER_LIMITS } from "../../../core/change/driver-trials.js";
 import { SHIPPED_DRIVERS } from "../../../core/cib/addresses/provider-addresses.js";
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
-import { isAvailabilityMode } from "../../../core/fencing/availability-mode.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { isAvailabilityMode } from "../../../core/resources/fencing/availability-mode.js";
 import {
   describeProtection,
   excludesSecondInstance,
   nodeFencing,
   type ProtectionScope,
   protectionOf,
-} from "../../../core/scheduler/protection.js";
-import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+} from "../../../core/resources/scheduler/protection.js";
+import { resolve } from "../../../core/resources/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { ProviderSettings } from "../../../formats/setups/options.js";
 import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";

@@ -6,12 +6,12 @@ import { includesAny, planResult, type Watch } from "../../../core/change/watch.
 import { allResources } from "../../../core/cib/configuration.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import type { ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { isAbsence } from "../../../core/health/forecast/faults.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { currentView } from "../../../core/scheduler/current.js";
-import { describeSuspension, unmonitoredNodes } from "../../../core/scheduler/suspension.js";
-import type { ServiceAssessment } from "../../../core/services/assessment.js";
-import { isAbsence } from "../../../core/services/faults.js";
+import { currentView } from "../../../core/resources/scheduler/current.js";
+import { describeSuspension, unmonitoredNodes } from "../../../core/resources/scheduler/suspension.js";
 import { describeActivity, type PolledState, withoutDrainingStops } from "../../operations/activity.js";
 import { waitUntilDelivered } from "../../operations/changes/switches.js";
 import { readState } from "../../operations/changes/wait.js";

@@ -18,7 +18,7 @@ import { INFINITY } from "../../../core/model/score.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { HOST_CHANGES } from "../../../core/protocol/host-tasks.js";
-import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
+import { activeNodeNames, currentView, instanceViews } from "../../../core/resources/scheduler/current.js";
 import { describeDrain, listDrains } from "../../../status/resources/drains.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

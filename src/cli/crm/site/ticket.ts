@@ -3,7 +3,7 @@
 import { findTicket, type TicketChange } from "../../../core/cib/tickets.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { recoveryBoundMs } from "../../../core/tickets/timing.js";
+import { recoveryBoundMs } from "../../../core/resources/tickets/timing.js";
 import { ticketWarnings } from "../../../status/cluster/ticket-warnings.js";
 import { describeArbitration, type TicketView } from "../../../status/cluster/tickets.js";
 import { formatDate } from "../../../status/text/date.js";

@@ -1,6 +1,5 @@
 /** Tries a service through its address on the node to which it has moved, for `--wait` and for a drill. */
 
-import type { ProbePlan } from "../../../core/address-probe/plan.js";
 import {
   type AddressMove,
   type Delays,
@@ -11,13 +10,14 @@ import {
 } from "../../../core/change/moves.js";
 import { portsToKeep } from "../../../core/change/watched-ports.js";
 import { includesPort, isUdp, type ProbedPort } from "../../../core/cib/health/probe-results.js";
+import { assessServices, type ServiceAssessment } from "../../../core/health/forecast/assessment.js";
+import { adviseOnProbe } from "../../../core/health/forecast/fault-texts.js";
+import type { ProbePlan } from "../../../core/health/probe/plan.js";
 import { at } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ClusterView } from "../../../core/scheduler/current.js";
-import { assessServices, type ServiceAssessment } from "../../../core/services/assessment.js";
-import { adviseOnProbe } from "../../../core/services/fault-texts.js";
+import type { ClusterView } from "../../../core/resources/scheduler/current.js";
 import { describePorts, probeResultOf } from "../../../status/health/address-probe.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";

@@ -39,10 +39,10 @@ import {
   type Request,
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
-import { tryView } from "../../../core/scheduler/checked-view.js";
-import { compile } from "../../../core/scheduler/compile/compile.js";
-import { currentView } from "../../../core/scheduler/current.js";
-import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { tryView } from "../../../core/resources/scheduler/checked-view.js";
+import { compile } from "../../../core/resources/scheduler/compile/compile.js";
+import { currentView } from "../../../core/resources/scheduler/current.js";
+import { runScheduler } from "../../../core/resources/scheduler/pipeline.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { type Confirmation, describeRevision } from "../pending-changes.js";

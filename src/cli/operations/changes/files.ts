@@ -10,11 +10,11 @@ import {
   NO_FILES,
   valuesOn,
 } from "../../../core/cib/files/managed-files.js";
+import { formatExpiry } from "../../../core/health/forecast/certificates.js";
 import { at } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { formatExpiry } from "../../../core/services/certificates.js";
 import { certificateValidity, contentHash, type Validity } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { CommandError, ignoring } from "../../common/command-error.js";

@@ -25,13 +25,16 @@ import { haproxyResources, serverStatesOf } from "../../../core/cib/health/serve
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
 import { setupContaining } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import {
+  describeNewUnknownExpectations,
+  describeUnseenBackends,
+} from "../../../core/health/forecast/backend-advice.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type ClusterView, currentView } from "../../../core/scheduler/current.js";
-import { describeNewUnknownExpectations, describeUnseenBackends } from "../../../core/services/backend-advice.js";
+import { type ClusterView, currentView } from "../../../core/resources/scheduler/current.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";

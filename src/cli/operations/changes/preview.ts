@@ -16,9 +16,9 @@ import { type ConfiguredCheck, findCheck } from "../../../core/cib/health/checks
 import { findSetup, listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
-import { outageLines } from "../../../core/scheduler/explain/outages.js";
-import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
-import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { outageLines } from "../../../core/resources/scheduler/explain/outages.js";
+import { transitionSummary } from "../../../core/resources/scheduler/explain/summary.js";
+import { runScheduler } from "../../../core/resources/scheduler/pipeline.js";
 import type { CommonOptions, SessionServices } from "../session-services.js";
 import { optionalSection } from "./plan-text.js";
 import type { Prediction, TrialReport } from "./prediction.js";

@@ -1,5 +1,6 @@
 /** Has the nodes try resources, and the drivers of providers. Nothing else sends `check-resource` or `try-driver`. */
 
+import type { DriverCall, DriverResult } from "../../../core/addresses/providers/driver.js";
 import { type DriverAnswers, type DriverTrial, judgeDriver } from "../../../core/change/driver-trials.js";
 import {
   judgeTrial,
@@ -8,7 +9,6 @@ import {
   type TrialResult,
   type TrialVerdict,
 } from "../../../core/change/trials.js";
-import type { DriverCall, DriverResult } from "../../../core/providers/driver.js";
 import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
 import type { SessionServices } from "../session-services.js";

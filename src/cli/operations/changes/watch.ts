@@ -1,7 +1,5 @@
 /** Waits for a lasting verdict on the services of a command. The watch of a change also tries them through their addresses. */
 
-import type { ProbePlan } from "../../../core/address-probe/plan.js";
-import { worseReplies } from "../../../core/canary/site-losses.js";
 import {
   firstVerdict,
   type JudgedService,
@@ -14,11 +12,13 @@ import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
 import { includesPort, isSamePort, type ProbedPort } from "../../../core/cib/health/probe-results.js";
 import { whyCommand } from "../../../core/cib/setups/resource-names.js";
+import { worseReplies } from "../../../core/health/canary/site-losses.js";
+import { assessServices } from "../../../core/health/forecast/assessment.js";
+import type { ProbePlan } from "../../../core/health/probe/plan.js";
+import { NO_REPEATS, requestsToRepeat, type Survey } from "../../../core/health/survey/survey.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { assessServices } from "../../../core/services/assessment.js";
-import { NO_REPEATS, requestsToRepeat, type Survey } from "../../../core/survey/survey.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
 import { describeActivity, type PolledState } from "../activity.js";

@@ -1,6 +1,6 @@
 /** A transition graph as XML (`--save-graph`) and in the DOT language of Graphviz (`--save-dotfile`). */
 import { formatAgent, type Values } from "../../../core/cib/configuration.js";
-import { type Action, describeAction, type TransitionGraph } from "../../../core/scheduler/graph.js";
+import { type Action, describeAction, type TransitionGraph } from "../../../core/resources/scheduler/graph.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 

@@ -4,10 +4,10 @@ import type { TicketState } from "../../../core/cib/tickets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { type SimulatedOperation, StatusEditor } from "../../../core/planner/status-editor.js";
-import { clusterNodes, type ScheduleInput, ticketState, withStatus } from "../../../core/scheduler/input.js";
-import { resolve } from "../../../core/scheduler/resolve/resolve.js";
-import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
+import { type SimulatedOperation, StatusEditor } from "../../../core/resources/planner/status-editor.js";
+import { clusterNodes, type ScheduleInput, ticketState, withStatus } from "../../../core/resources/scheduler/input.js";
+import { resolve } from "../../../core/resources/scheduler/resolve/resolve.js";
+import type { OperationSettings } from "../../../core/resources/scheduler/resolve/settings.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { InjectedResult, Modifications } from "./options.js";
 

@@ -1,11 +1,11 @@
 /** The sections of `crm_simulate`'s output. The status comes from the renderer of `crm_mon`. */
 import { describeExitCode } from "../../../core/model/ocf.js";
-import type { AppliedGraph } from "../../../core/planner/apply-graph.js";
-import type { ClusterView } from "../../../core/scheduler/current.js";
-import { scoreLines } from "../../../core/scheduler/explain/scores.js";
-import { type Action, describeAction } from "../../../core/scheduler/graph.js";
-import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
-import type { Utilization } from "../../../core/scheduler/resolve/settings.js";
+import type { AppliedGraph } from "../../../core/resources/planner/apply-graph.js";
+import type { ClusterView } from "../../../core/resources/scheduler/current.js";
+import { scoreLines } from "../../../core/resources/scheduler/explain/scores.js";
+import { type Action, describeAction } from "../../../core/resources/scheduler/graph.js";
+import type { SchedulerRun } from "../../../core/resources/scheduler/pipeline.js";
+import type { Utilization } from "../../../core/resources/scheduler/resolve/settings.js";
 import { DEFAULT_DISPLAY, withSections } from "../../../status/display-options.js";
 import { historyLines } from "../../../status/text/history-lines.js";
 import { item, joinSections, type Line, line, plainText } from "../../../status/text/lines.js";

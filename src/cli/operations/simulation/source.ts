@@ -1,5 +1,5 @@
 /** Reads the cluster to simulate from CIB XML, from YAML or from the live cluster. Each reader is loaded on demand. */
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../../core/resources/scheduler/input.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { detectSyntax } from "../../../formats/common/syntax.js";

@@ -10,7 +10,7 @@ import { idleStatus } from "../../../core/cib/status.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";
 import { decodeText } from "../../../core/model/text.js";
-import { leaseInput, type ScheduleInput } from "../../../core/scheduler/input.js";
+import { leaseInput, type ScheduleInput } from "../../../core/resources/scheduler/input.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
 import { createProblemList, formatProblem } from "../../../formats/common/problem.js";
 import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";

@@ -3,7 +3,7 @@
  * removes them, and no rollback restores them.
  *
  * A *way back* names the node from which the drill has moved a resource. It has the score 0, and takes effect only once
- * it has expired (scheduler/compile/ways-back.ts). It needs no field of its own, so every format and release keeps it.
+ * it has expired (resources/scheduler/compile/ways-back.ts). It needs no field of its own, so every format and release keeps it.
  */
 
 import type { NodeName, ResourceId } from "../../model/names.js";

@@ -53,9 +53,9 @@ export interface NodeConditions {
   readonly alerts?: readonly AlertFailure[];
   /** Set by the DC, from the node's heartbeats. */
   readonly isExecutorHung?: boolean;
-  /** Only in a cluster with leases (lease/lapses.ts). */
+  /** Only in a cluster with leases (cluster/lease/lapses.ts). */
   readonly slowness?: Slowness | undefined;
-  /** The leases of the node keep lapsing because these voters answer late (lease/late-voters.ts). It moves nothing. */
+  /** The leases of the node keep lapsing because these voters answer late (cluster/lease/late-voters.ts). It moves nothing. */
   readonly lateVoters?: LateVoters | undefined;
 }
 

@@ -4,7 +4,7 @@
  * - `last-failure-`: seconds since the epoch.
  * - `failure-times-`: the times of the unexpired failures, if the resource has a failure-timeout.
  *
- * Each resource can also have these (scheduler/diff/retries.ts):
+ * Each resource can also have these (resources/scheduler/diff/retries.ts):
  * - `failure-retries-`: the number of consecutive retries, and the time of the last in seconds since the epoch.
  * - `failure-retry-at-`: the time of the next retry in seconds since the epoch. The DC publishes it for display.
  *

@@ -1,6 +1,6 @@
 /**
  * The definitions that a change has removed and that later stops still need. They are derived from two revisions
- * (scheduler/deletions.ts). They omit the parameters, because each node remembers those itself.
+ * (resources/scheduler/deletions.ts). They omit the parameters, because each node remembers those itself.
  */
 
 import { type Name, primitiveId, type ResourceId } from "../../model/names.js";

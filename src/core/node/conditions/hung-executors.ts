@@ -1,7 +1,7 @@
 /** The DC copies into the status which members have a hung executor, so that the scheduler can avoid them. */
 
 import { conditionsChange } from "../../cib/status-changes.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { cause } from "../../model/trace.js";
 import { hasHungExecutor } from "../peers/fault-reports.js";
 import { changeStatus } from "../replication/broadcast.js";

@@ -15,13 +15,13 @@ import {
   withoutAdmission,
 } from "../../cib/membership/credentials.js";
 import { credentialsOf } from "../../cib/revisions/revision.js";
-import { admitNode, isInvited, quorumForSize, undoAdmission } from "../../joining/admission.js";
-import { memberNames } from "../../membership/view.js";
+import { admitNode, isInvited, quorumForSize, undoAdmission } from "../../cluster/joining/admission.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import type { MembershipEdit } from "../../cluster/quorum/membership-edits.js";
+import { votersOf } from "../../cluster/quorum/quorum.js";
 import type { Millis } from "../../model/duration.js";
 import { getOwn } from "../../model/records.js";
 import { type Cause, cause } from "../../model/trace.js";
-import type { MembershipEdit } from "../../quorum/membership-edits.js";
-import { votersOf } from "../../quorum/quorum.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { findWriteObstacle } from "./commit.js";
 import { changeMembershipAutomatically } from "./reconfiguration.js";
@@ -29,7 +29,7 @@ import type { StepContext } from "./state.js";
 import { setConfigState } from "./writer.js";
 
 const MIN_JOIN_TIMEOUT_MS: Millis = 8000;
-/** Longer than the members keep a node out after a short fault of its path (membership/path-quality.ts). */
+/** Longer than the members keep a node out after a short fault of its path (cluster/membership/path-quality.ts). */
 const JOIN_TIMEOUT_TOKENS = 15;
 
 /** Proposes the next step of a join, if one is due. Nodes are added one at a time. */

@@ -9,12 +9,12 @@
 import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import { compareVersions } from "../../cib/revisions/revision.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { haveSameQuorums } from "../../cluster/quorum/quorum.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { type Announcement, mayAdoptFrom } from "../../protocol/announcement.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { haveSameQuorums } from "../../quorum/quorum.js";
 import { hasConfiguration } from "../context/queries.js";
 import { answerAnnouncement } from "../peers/announcements.js";
 import { foundCluster, isListening, recordFoundCluster } from "../peers/discovery.js";

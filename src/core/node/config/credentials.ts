@@ -20,8 +20,8 @@ import {
   NEW_TOKEN_HINT,
   unexpiredTokens,
   withoutExpired,
-} from "../../joining/admission.js";
-import { memberNames } from "../../membership/view.js";
+} from "../../cluster/joining/admission.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
 import { traceCause } from "../../model/trace.js";

@@ -23,8 +23,8 @@ import {
 } from "../../cib/membership/credentials.js";
 import { isEtcdWitness } from "../../cib/membership/membership-config.js";
 import { credentialsOf } from "../../cib/revisions/revision.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames } from "../../membership/view.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { sortedKeys } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";

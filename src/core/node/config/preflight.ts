@@ -9,7 +9,7 @@
  */
 
 import { isEtcdWitness, linkCount, type MembershipConfig } from "../../cib/membership/membership-config.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";

@@ -1,8 +1,8 @@
 /** Recognizes the changes that must be committed before any node acts on them (`Revision.pending`). */
 import type { Configuration } from "../../cib/configuration.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
-import { resolve } from "../../scheduler/resolve/resolve.js";
-import { needsFencing, type PrimitiveSettings, type Settings } from "../../scheduler/resolve/settings.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
+import { resolve } from "../../resources/scheduler/resolve/resolve.js";
+import { needsFencing, type PrimitiveSettings, type Settings } from "../../resources/scheduler/resolve/settings.js";
 
 /**
  * Returns whether `configuration` weakens the protection of an existing resource, or begins its lease. In both cases a

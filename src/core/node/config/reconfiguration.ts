@@ -1,6 +1,6 @@
 /**
  * Changes the membership configuration (nodes, votes, quorum options) at run time, for an administrator or
- * automatically (core/quorum/adaptation.ts).
+ * automatically (core/cluster/quorum/adaptation.ts).
  *
  * Never: two disjoint views are quorate because only one of them knows the new configuration.
  *
@@ -18,7 +18,7 @@
  * write is rolled back, which is safe because A and A+B both need a quorum of A.
  *
  * The witness is a voter too. If the view is quorate under A only with the witness's votes, B is not written until the
- * witness has stored that it grants no more votes under A (core/witness).
+ * witness has stored that it grants no more votes under A (core/cluster/witness).
  *
  * A node must be down when its removal begins, and belongs to the cluster until B is written. It can be restarted
  * meanwhile in a partition that does not know of the change. The removal is then cancelled, again in two steps, and the
@@ -50,9 +50,13 @@ import {
   type Revision,
 } from "../../cib/revisions/revision.js";
 import { isDown } from "../../cib/status.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames } from "../../membership/view.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { adaptMembership } from "../../cluster/quorum/adaptation.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../cluster/quorum/membership-edits.js";
+import { validateMembership } from "../../cluster/quorum/membership-validation.js";
+import { haveSameQuorums } from "../../cluster/quorum/quorum.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -60,11 +64,7 @@ import type { Refusal } from "../../model/refusal.js";
 import { shellQuote } from "../../model/shell.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
-import { adaptMembership } from "../../quorum/adaptation.js";
-import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
-import { validateMembership } from "../../quorum/membership-validation.js";
-import { haveSameQuorums } from "../../quorum/quorum.js";
-import { tryView } from "../../scheduler/checked-view.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
 import {
   currentMembershipConfig,
   currentQuorum,

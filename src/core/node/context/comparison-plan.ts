@@ -1,9 +1,9 @@
 /** The services that have an address, and the nodes that may run each. */
 
 import { NEW_NODE_STATUS } from "../../cib/status.js";
+import { type ComparisonPlan, NOTHING_TO_COMPARE, planComparisons } from "../../health/standbys/plan.js";
 import { unlessThrown } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
-import { type ComparisonPlan, NOTHING_TO_COMPARE, planComparisons } from "../../standbys/plan.js";
 import { newestRevision } from "./queries.js";
 import type { Context } from "./step-context.js";
 

@@ -1,9 +1,9 @@
 /** The work that remains after a broadcast. A subsystem handles each kind in its `continuations`. */
 import type { MachineFacts } from "../../cib/health/conditions.js";
 import type { Revision, RevisionVersion } from "../../cib/revisions/revision.js";
-import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
+import type { FenceAgentSpec } from "../../resources/fencing/agent-call.js";
 
 /** The action that the DC takes when all recipients have acknowledged a broadcast. */
 export type Continuation =

@@ -1,5 +1,5 @@
 import { idleStatus } from "../../cib/status.js";
-import { tryView } from "../../scheduler/checked-view.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
 import { newestRevision } from "./queries.js";
 import type { Context } from "./step-context.js";
 

@@ -7,11 +7,11 @@ import { clusterProperty } from "../../cib/options/registry.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { QuorumStatus } from "../../cib/status.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
-import { isAttributeSet } from "../../scheduler/observe/nodes.js";
+import { isAttributeSet } from "../../resources/scheduler/observe/nodes.js";
 import type { SharedState } from "./state.js";
 
 /** Returns the membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */

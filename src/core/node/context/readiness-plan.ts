@@ -3,7 +3,7 @@
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { unlessThrown } from "../../model/invariant.js";
-import { planReadiness, type ReadinessPlan, type ReadinessScope } from "../../scheduler/readiness-plan.js";
+import { planReadiness, type ReadinessPlan, type ReadinessScope } from "../../resources/scheduler/readiness-plan.js";
 import { newestRevision } from "./queries.js";
 import type { Context } from "./step-context.js";
 

@@ -9,9 +9,9 @@ import { type MembershipConfig, nodeIdsByName } from "../../cib/membership/membe
 import { buildHistory } from "../../cib/revisions/history.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
-import { createMembership } from "../../membership/membership.js";
-import type { MembershipState } from "../../membership/state.js";
-import type { View } from "../../membership/view.js";
+import { createMembership } from "../../cluster/membership/membership.js";
+import type { MembershipState } from "../../cluster/membership/state.js";
+import type { View } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";

@@ -6,10 +6,10 @@
  */
 
 import type { MembershipConfig } from "../../cib/membership/membership-config.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import type { MembershipInput } from "../../cluster/membership/state.js";
+import type { Member } from "../../cluster/membership/view.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import { actingView } from "../../membership/membership.js";
-import type { MembershipInput } from "../../membership/state.js";
-import type { Member } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
@@ -18,7 +18,7 @@ import { sameViewId, type ViewId } from "../../model/view-id.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { DiskRecord, NodeEffect } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { Action } from "../../scheduler/graph.js";
+import type { Action } from "../../resources/scheduler/graph.js";
 import { DRAFT, StateDraft } from "./draft.js";
 import type { SharedState, WritePurpose } from "./state.js";
 

@@ -1,7 +1,7 @@
 /** The interface between the step loop and a subsystem. subsystems.ts lists the subsystems. */
 
 import type { Revision } from "../../cib/revisions/revision.js";
-import type { Member } from "../../membership/view.js";
+import type { Member } from "../../cluster/membership/view.js";
 import type { Now } from "../../model/step.js";
 import type { DiskState, NodeInput, NodeSettings } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";

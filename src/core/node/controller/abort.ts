@@ -1,7 +1,7 @@
 /** Aborts the current transition and completes its actions. Other subsystems call these through the step context. */
 
 import { type Cause, cause, traceCause } from "../../model/trace.js";
-import { actionEnded, markAborted } from "../../transition/transition.js";
+import { actionEnded, markAborted } from "../../resources/transition/transition.js";
 import { journalTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
 import { startAbortTimer } from "./in-flight-actions.js";

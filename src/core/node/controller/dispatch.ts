@@ -10,9 +10,9 @@ import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/st
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
 import { withEntry } from "../../model/records.js";
-import { type Action, type ClearAction, describeAction, type ResourceAction } from "../../scheduler/graph.js";
-import { recordsToClear } from "../../transition/clear-history.js";
-import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
+import { type Action, type ClearAction, describeAction, type ResourceAction } from "../../resources/scheduler/graph.js";
+import { recordsToClear } from "../../resources/transition/clear-history.js";
+import { actionStarted, readyActions, type Transition } from "../../resources/transition/transition.js";
 import { isQuorate } from "../context/queries.js";
 import { dispatchFenceAction } from "../fencer/dispatch.js";
 import { journalDispatchedActions } from "../journal/dc-events.js";

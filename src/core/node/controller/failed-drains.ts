@@ -1,8 +1,8 @@
 /** Ends the drains of a service that has failed. See docs/internals/handover.md. */
 
-import { FAILED_FLAG, reportAttribute } from "../../handover/reports.js";
-import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
-import type { Drain } from "../../scheduler/diff/service-faults.js";
+import { FAILED_FLAG, reportAttribute } from "../../addresses/handover/reports.js";
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../addresses/handover/settings.js";
+import type { Drain } from "../../resources/scheduler/diff/service-faults.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 

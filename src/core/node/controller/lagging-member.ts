@@ -8,7 +8,7 @@
  */
 
 import { migrationEndpoints } from "../../cib/operations/operation-result.js";
-import { overdueAfterMs, silenceMs } from "../../membership/state.js";
+import { overdueAfterMs, silenceMs } from "../../cluster/membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { replyToClient } from "../context/reply.js";

@@ -13,8 +13,8 @@ import type { ClusterStatus } from "../../cib/status.js";
 import { type NodeName, primitiveId } from "../../model/names.js";
 import { getOwn, memoize } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
-import type { Action, ResourceAction, TransitionGraph } from "../../scheduler/graph.js";
-import { readyActions } from "../../transition/transition.js";
+import type { Action, ResourceAction, TransitionGraph } from "../../resources/scheduler/graph.js";
+import { readyActions } from "../../resources/transition/transition.js";
 import { abortTransition } from "./abort.js";
 import type { StepContext } from "./state.js";
 

@@ -5,8 +5,8 @@
 
 import { namesNode, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
 import type { Millis } from "../../model/duration.js";
-import { type Action, describeAction } from "../../scheduler/graph.js";
-import { readyActions, type Transition } from "../../transition/transition.js";
+import { type Action, describeAction } from "../../resources/scheduler/graph.js";
+import { readyActions, type Transition } from "../../resources/transition/transition.js";
 import { isInFlight } from "./in-flight-actions.js";
 import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";

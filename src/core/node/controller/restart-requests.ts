@@ -1,8 +1,8 @@
-/** Keeps a restart request in the status for each proxy whose parameters have changed (scheduler/compile/changed-proxies.ts). */
+/** Keeps a restart request in the status for each proxy whose parameters have changed (resources/scheduler/compile/changed-proxies.ts). */
 
 import { type OneShotRequest, withRestartRequest } from "../../cib/status.js";
 import { cause } from "../../model/trace.js";
-import type { TransitionPlan } from "../../planner/scheduler-job.js";
+import type { TransitionPlan } from "../../resources/planner/scheduler-job.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import type { StepContext } from "./state.js";

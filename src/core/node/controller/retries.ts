@@ -19,8 +19,8 @@ import {
 import type { StatusChange } from "../../cib/status-changes.js";
 import { formatDuration } from "../../model/duration.js";
 import { sortedKeys } from "../../model/names.js";
-import type { TransitionPlan } from "../../planner/scheduler-job.js";
-import type { ClearAction } from "../../scheduler/graph.js";
+import type { TransitionPlan } from "../../resources/planner/scheduler-job.js";
+import type { ClearAction } from "../../resources/scheduler/graph.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { clearBackoffOf } from "./backoff.js";

@@ -14,9 +14,9 @@
 import { isAddressAgent, isStateless } from "../../cib/agent-traits.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { Cause } from "../../model/trace.js";
-import type { TransitionPlan } from "../../planner/scheduler-job.js";
-import type { Action, TransitionGraph } from "../../scheduler/graph.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
+import type { TransitionPlan } from "../../resources/planner/scheduler-job.js";
+import type { Action, TransitionGraph } from "../../resources/scheduler/graph.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
 import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
 import { scoresOfRestarts } from "./promotion-scores.js";

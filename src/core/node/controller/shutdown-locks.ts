@@ -3,7 +3,7 @@ import { lockAttribute } from "../../cib/shutdown-locks.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { ResourceAction } from "../../scheduler/graph.js";
+import type { ResourceAction } from "../../resources/scheduler/graph.js";
 
 /**
  * Returns the changes to replicate with the action's pending record, so that a later DC knows the lock of any stop that

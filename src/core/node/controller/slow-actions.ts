@@ -6,15 +6,15 @@
  * graph waits for them, the cluster counts as idle for shutdowns and for requests that the graph does not affect.
  */
 
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../addresses/handover/settings.js";
 import { isDrainingStop } from "../../cib/agent-traits.js";
 import { awaitsRestartResult, isTestedRestart } from "../../cib/health/restart-results.js";
 import { type OneShotRequest, pendingRequests } from "../../cib/status.js";
-import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { cause } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { belongsTo } from "../../scheduler/compile/policy.js";
-import type { Action, TransitionGraph } from "../../scheduler/graph.js";
-import { describeSuspension } from "../../scheduler/suspension.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { belongsTo } from "../../resources/scheduler/compile/policy.js";
+import type { Action, TransitionGraph } from "../../resources/scheduler/graph.js";
+import { describeSuspension } from "../../resources/scheduler/suspension.js";
 import {
   actionEnded,
   actionStarted,
@@ -22,7 +22,7 @@ import {
   readyActions,
   runningActions,
   type Transition,
-} from "../../transition/transition.js";
+} from "../../resources/transition/transition.js";
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
 import { isInFlight } from "./in-flight-actions.js";

@@ -6,7 +6,7 @@
  */
 import { startDelayMs } from "../../cib/options/first-run.js";
 import { formatDuration } from "../../model/duration.js";
-import { type Action, describeAction } from "../../scheduler/graph.js";
+import { type Action, describeAction } from "../../resources/scheduler/graph.js";
 import { isInFlight } from "./in-flight-actions.js";
 import type { DcState, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";

@@ -14,20 +14,20 @@ import { forgettingChanges } from "../../cib/operations/migrations.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
-import { isAvailabilityMode } from "../../fencing/availability-mode.js";
-import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
-import type { FencerState } from "../../fencing/fencer-state.js";
-import { hasEnabledDevice } from "../../fencing/plan.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
-import type { TransitionPlan } from "../../planner/scheduler-job.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
-import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
-import { resumedFailures } from "../../scheduler/suspended-failures.js";
-import { resourceFailureAttributes } from "../../transition/clear-history.js";
+import { isAvailabilityMode } from "../../resources/fencing/availability-mode.js";
+import { fencerDeadline, nextRetryTime } from "../../resources/fencing/fencer.js";
+import type { FencerState } from "../../resources/fencing/fencer-state.js";
+import { hasEnabledDevice } from "../../resources/fencing/plan.js";
+import type { TransitionPlan } from "../../resources/planner/scheduler-job.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../resources/scheduler/graph.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
+import { clusterOptions } from "../../resources/scheduler/resolve/cluster-options.js";
+import { resumedFailures } from "../../resources/scheduler/suspended-failures.js";
+import { resourceFailureAttributes } from "../../resources/transition/clear-history.js";
 import {
   anyReady,
   beginTransition,
@@ -35,7 +35,7 @@ import {
   isFinished,
   runningActions,
   type Transition,
-} from "../../transition/transition.js";
+} from "../../resources/transition/transition.js";
 import { metadataDeadline } from "../fencer/agent-profiles.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";

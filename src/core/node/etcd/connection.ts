@@ -1,9 +1,9 @@
 /**
  * This node's access to etcd, shared by the quorum device and the tickets. It registers the cluster's name
- * (core/etcd/registration.ts), and checks the result of every transaction for a rollback.
+ * (core/cluster/etcd/registration.ts), and checks the result of every transaction for a rollback.
  */
 import type { EtcdOptions } from "../../cib/membership/membership-config.js";
-import type { EtcdHeader, EtcdRequest, EtcdResult } from "../../etcd/messages.js";
+import type { EtcdHeader, EtcdRequest, EtcdResult } from "../../cluster/etcd/messages.js";
 import {
   deregistrationRequest,
   detectRollback,
@@ -14,7 +14,7 @@ import {
   REGISTRATION_TIMEOUT_MS,
   recordRegistration,
   registrationRequest,
-} from "../../etcd/registration.js";
+} from "../../cluster/etcd/registration.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";

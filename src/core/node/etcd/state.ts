@@ -1,8 +1,8 @@
 /** State of this node's use of etcd. */
 
 import type { EtcdOptions } from "../../cib/membership/membership-config.js";
-import type { EtcdHeader } from "../../etcd/messages.js";
-import { INITIAL_REGISTRATION, type Registration } from "../../etcd/registration.js";
+import type { EtcdHeader } from "../../cluster/etcd/messages.js";
+import { INITIAL_REGISTRATION, type Registration } from "../../cluster/etcd/registration.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Peers } from "../peers/state.js";

@@ -1,7 +1,7 @@
 /** The health of etcd for display. Every node announces its own problem in its heartbeats. */
-import { otherOwner } from "../../etcd/registration.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames } from "../../membership/view.js";
+import { otherOwner } from "../../cluster/etcd/registration.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { EtcdStatus } from "../../protocol/client-api.js";
 import type { NodeState } from "./state.js";
 

@@ -15,15 +15,15 @@
  */
 
 import { operationKey } from "../../cib/status.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn, memoizeRecent, withoutKey } from "../../model/records.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { type InstanceView, instanceViews } from "../../scheduler/current.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { type InstanceView, instanceViews } from "../../resources/scheduler/current.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
@@ -200,7 +200,7 @@ function findLocalInstance(context: StepContext, resource: ResourceId): Instance
 
 /**
  * Returns whether the instance is active on another member. It is always false for a leased address, which has its own
- * check that also covers absent nodes (lease/holder.ts).
+ * check that also covers absent nodes (cluster/lease/holder.ts).
  */
 function isActiveElsewhere({ state, self }: StepContext, { historyId, on }: InstanceView): boolean {
   if (state.leases.holder.leased.includes(historyId)) return false;

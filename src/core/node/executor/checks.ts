@@ -5,6 +5,7 @@
  * Never: a result outlives its check; a restart of the daemon removes a result that the status has.
  */
 
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../addresses/handover/settings.js";
 import { mayBeUnit } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import { peerSeries } from "../../cib/health/check-evidence.js";
@@ -16,7 +17,6 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { isSecretName } from "../../cib/secrets/passwords.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { areIdentical, getOwn, memoize } from "../../model/records.js";

@@ -19,7 +19,7 @@ import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn, withoutKey } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { computeDigest } from "../../scheduler/resolve/digest.js";
+import { computeDigest } from "../../resources/scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES, STARTS } from "./active-resources.js";
 import { knownRevisions } from "./deleted-definitions.js";

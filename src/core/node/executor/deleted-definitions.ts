@@ -9,7 +9,7 @@ import { compareVersions, type Revision } from "../../cib/revisions/revision.js"
 import type { NodeStatus } from "../../cib/status.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import { memoize, memoizeRecent } from "../../model/records.js";
-import { deletionsBetween } from "../../scheduler/deletions.js";
+import { deletionsBetween } from "../../resources/scheduler/deletions.js";
 import { newestRevision } from "../context/queries.js";
 import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";

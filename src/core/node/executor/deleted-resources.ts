@@ -9,7 +9,7 @@ import { clusterProperty } from "../../cib/options/registry.js";
 import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
 import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";

@@ -7,7 +7,7 @@
  * The data can have megabytes, and shares one ordered stream with the messages of a failover. Unless the next holder is
  * about to need it, it is therefore sent in small parts, with pauses.
  */
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -7,13 +7,13 @@
 import type { AddressHolder } from "../../cib/addresses/address-holders.js";
 import { implementsLease } from "../../cib/agent-traits.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import { addressState, isLease } from "../../lease/state.js";
+import { addressState, isLease } from "../../cluster/lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { trySettings } from "../../scheduler/checked-view.js";
-import { isRestorable } from "../../scheduler/compile/lost-addresses.js";
+import { trySettings } from "../../resources/scheduler/checked-view.js";
+import { isRestorable } from "../../resources/scheduler/compile/lost-addresses.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES } from "./active-resources.js";
 import type { Call, LostAddress, NodeState, StepContext } from "./state.js";

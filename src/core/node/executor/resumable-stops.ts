@@ -1,9 +1,9 @@
-/** Decides which stops may become resumable (core/handover/resumable-stop.ts). */
+/** Decides which stops may become resumable (core/addresses/handover/resumable-stop.ts). */
 
+import { MAY_RESUME } from "../../addresses/handover/resumable-stop.js";
 import { isDrainingStop } from "../../cib/agent-traits.js";
 import { isWithdrawable } from "../../cib/node-stops.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import { MAY_RESUME } from "../../handover/resumable-stop.js";
 import { isInStandby } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 

@@ -7,7 +7,7 @@ import type { Revision } from "../../cib/revisions/revision.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
-import { computeDigest } from "../../scheduler/resolve/digest.js";
+import { computeDigest } from "../../resources/scheduler/resolve/digest.js";
 import type { NodeState } from "./state.js";
 
 /** A transition is aborted by the next change, so its operations stem from one of the last revisions. */

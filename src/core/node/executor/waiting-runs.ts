@@ -6,7 +6,7 @@
  * a stop succeeds without its agent, unless the resource is certain to be inactive.
  */
 
-import { addressState, isLease } from "../../lease/state.js";
+import { addressState, isLease } from "../../cluster/lease/state.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn, withoutKey } from "../../model/records.js";

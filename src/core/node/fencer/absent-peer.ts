@@ -1,7 +1,7 @@
 /** What a node of a pair knows about the daemon of its absent peer. */
 
 import { isDown } from "../../cib/status.js";
-import { silenceMs } from "../../membership/state.js";
+import { silenceMs } from "../../cluster/membership/state.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeState, StepContext } from "./state.js";
 

@@ -7,11 +7,11 @@
 
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import type { FenceAgentReport } from "../../cib/health/fence-agents.js";
-import { hasProfile } from "../../fencing/profile.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sortedNames } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
+import { hasProfile } from "../../resources/fencing/profile.js";
 import { newestRevision } from "../context/queries.js";
 import { observeMachineFacts } from "./machine-facts.js";
 import type { NodeState, StepContext } from "./state.js";

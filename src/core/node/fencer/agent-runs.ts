@@ -7,11 +7,11 @@
  * Never: a result is reused for another incarnation of the target, or for an attempt that a DC has seen to its end.
  */
 
-import type { FenceAgentResult } from "../../fencing/agent-call.js";
-import { actingView } from "../../membership/membership.js";
-import { HEARTBEATS_PER_TOKEN, sameMember, silenceMs } from "../../membership/state.js";
-import type { Member } from "../../membership/view.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { HEARTBEATS_PER_TOKEN, sameMember, silenceMs } from "../../cluster/membership/state.js";
+import type { Member } from "../../cluster/membership/view.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
+import type { FenceAgentResult } from "../../resources/fencing/agent-call.js";
 import type { FenceRun, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 

@@ -3,14 +3,14 @@
  * a monitor goes to the status, among the machine's facts.
  */
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
-import type { FenceAgentResult } from "../../fencing/agent-call.js";
-import { buildAgentSpec } from "../../fencing/agent-spec.js";
-import { fenceDevices } from "../../fencing/device.js";
-import { deviceProblemCause, enabledDevicesOf } from "../../fencing/plan.js";
-import { selectTarget } from "../../fencing/target-parameters.js";
-import { isValidAnswer } from "../../fencing/targets.js";
 import type { ResourceId } from "../../model/names.js";
 import type { RequestOf, Response } from "../../protocol/client-api.js";
+import type { FenceAgentResult } from "../../resources/fencing/agent-call.js";
+import { buildAgentSpec } from "../../resources/fencing/agent-spec.js";
+import { fenceDevices } from "../../resources/fencing/device.js";
+import { deviceProblemCause, enabledDevicesOf } from "../../resources/fencing/plan.js";
+import { selectTarget } from "../../resources/fencing/target-parameters.js";
+import { isValidAnswer } from "../../resources/fencing/targets.js";
 import { newestRevision } from "../context/queries.js";
 import { observeMachineFacts } from "./machine-facts.js";
 import type { StepContext } from "./state.js";

@@ -1,5 +1,5 @@
 /**
- * Connects the DC to the fencer state machine (core/fencing): passes it the fence and unfence actions of a transition,
+ * Connects the DC to the fencer state machine (core/resources/fencing): passes it the fence and unfence actions of a transition,
  * and executes its effects.
  *
  * Never: a device is told to fence before every member has recorded the action; the last remaining node fences itself.
@@ -9,17 +9,17 @@ import { unconfirmedFromSource } from "../../cib/operations/migrations.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import type { FenceAgentSpec } from "../../fencing/agent-call.js";
-import { resetFencer, stepFencer } from "../../fencing/fencer.js";
-import type { FencerEffect, FencerEnvironment, FencerInput } from "../../fencing/fencer-state.js";
-import { interruptedAttempts, resetBackoff } from "../../fencing/outcome.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import type { Action, FenceAction } from "../../scheduler/graph.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
-import { unfencedAttributes } from "../../transition/unfencing.js";
+import type { FenceAgentSpec } from "../../resources/fencing/agent-call.js";
+import { resetFencer, stepFencer } from "../../resources/fencing/fencer.js";
+import type { FencerEffect, FencerEnvironment, FencerInput } from "../../resources/fencing/fencer-state.js";
+import { interruptedAttempts, resetBackoff } from "../../resources/fencing/outcome.js";
+import type { Action, FenceAction } from "../../resources/scheduler/graph.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
+import { unfencedAttributes } from "../../resources/transition/unfencing.js";
 import { reprobeMigrationTargets } from "../executor/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";

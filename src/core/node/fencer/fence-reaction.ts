@@ -19,13 +19,13 @@ import { type Configuration, type Primitive, primitivesOf } from "../../cib/conf
 import { isMigrationTarget } from "../../cib/operations/migrations.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
-import { fenceDevices, leavesRunning } from "../../fencing/device.js";
-import { WATCHDOG } from "../../fencing/watchdog.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
-import type { Member } from "../../membership/view.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
+import type { Member } from "../../cluster/membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
+import { fenceDevices, leavesRunning } from "../../resources/fencing/device.js";
+import { WATCHDOG } from "../../resources/fencing/watchdog.js";
 import { newestRevision } from "../context/queries.js";
 import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";

@@ -7,11 +7,11 @@
 
 import type { ClusterStatus, FencingRecord, OneShotRequest } from "../../cib/status.js";
 import { MAX_FENCING_RECORDS } from "../../cib/status-changes.js";
-import { interruptedAttempts, VIEW_CHANGED } from "../../fencing/outcome.js";
-import { WATCHDOG } from "../../fencing/watchdog.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
+import { interruptedAttempts, VIEW_CHANGED } from "../../resources/fencing/outcome.js";
+import { WATCHDOG } from "../../resources/fencing/watchdog.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 

@@ -10,14 +10,14 @@
 import type { MachineFacts } from "../../cib/health/conditions.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { conditionsChange } from "../../cib/status-changes.js";
-import { fenceDevices } from "../../fencing/device.js";
-import { knownProfiles } from "../../fencing/profile.js";
-import { isSbdDevice } from "../../fencing/sbd.js";
-import { silenceMs } from "../../membership/state.js";
+import { silenceMs } from "../../cluster/membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
+import { fenceDevices } from "../../resources/fencing/device.js";
+import { knownProfiles } from "../../resources/fencing/profile.js";
+import { isSbdDevice } from "../../resources/fencing/sbd.js";
 import { currentQuorum, isQuorate, newestRevision } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { fenceSelf } from "./fence-reaction.js";

@@ -6,18 +6,18 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
-import { deviceDelay } from "../../fencing/delay.js";
-import { fenceDevices, stonithTimeout } from "../../fencing/device.js";
-import { type FencingDelay, type RaceNode, raceDelay } from "../../fencing/race.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { instanceViews } from "../../scheduler/current.js";
-import { nodePriority } from "../../scheduler/diff/fencing.js";
-import type { FenceAction } from "../../scheduler/graph.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
-import type { ClusterView } from "../../scheduler/view.js";
+import { deviceDelay } from "../../resources/fencing/delay.js";
+import { fenceDevices, stonithTimeout } from "../../resources/fencing/device.js";
+import { type FencingDelay, type RaceNode, raceDelay } from "../../resources/fencing/race.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { instanceViews } from "../../resources/scheduler/current.js";
+import { nodePriority } from "../../resources/scheduler/diff/fencing.js";
+import type { FenceAction } from "../../resources/scheduler/graph.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
+import type { ClusterView } from "../../resources/scheduler/view.js";
 import { hasNoCarrier } from "../peers/links.js";
 import type { StepContext } from "./state.js";
 

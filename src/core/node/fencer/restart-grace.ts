@@ -25,13 +25,13 @@
 
 import type { NodeStatus, RestartGrace } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { silenceMs } from "../../membership/state.js";
-import { type Member, memberNames, type View } from "../../membership/view.js";
+import { silenceMs } from "../../cluster/membership/state.js";
+import { type Member, memberNames, type View } from "../../cluster/membership/view.js";
+import { evaluateQuorum } from "../../cluster/quorum/quorum.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { PeerExitReport } from "../../protocol/peer-messages.js";
-import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { appendEntry } from "../journal/replication.js";
 import { laterBootsAmong } from "../peers/forced-boots.js";

@@ -2,13 +2,13 @@
 
 import type { MachineFacts } from "../../cib/health/conditions.js";
 import type { Revision } from "../../cib/revisions/revision.js";
-import type { FenceAgentResult, PowerCommandOrigin } from "../../fencing/agent-call.js";
-import { type FencerState, newFencer } from "../../fencing/fencer-state.js";
-import type { Member } from "../../membership/view.js";
+import type { Member } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { seedFromText } from "../../model/prng.js";
 import type { NodeSettings } from "../../protocol/host-io.js";
+import type { FenceAgentResult, PowerCommandOrigin } from "../../resources/fencing/agent-call.js";
+import { type FencerState, newFencer } from "../../resources/fencing/fencer-state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Leases } from "../leases/state.js";

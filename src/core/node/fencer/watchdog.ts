@@ -1,5 +1,5 @@
 /**
- * Arms, feeds and disarms this node's watchdog device. fencing/watchdog.ts has the safety argument. The device is fed
+ * Arms, feeds and disarms this node's watchdog device. resources/fencing/watchdog.ts has the safety argument. The device is fed
  * only while the node holds its membership lease (leases/membership-lease.ts).
  *
  * - The device is opened only once the node holds the lease. So a node that boots alone is not reset, and a restarted
@@ -15,12 +15,17 @@ import type { Configuration } from "../../cib/configuration.js";
 import { isMigrationTarget } from "../../cib/operations/migrations.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
-import { checkWatchdogTiming, FEED_GAP_FRACTION, watchdogLeaseMs, watchdogTimeout } from "../../fencing/watchdog.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames, type View } from "../../membership/view.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { memberNames, type View } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import {
+  checkWatchdogTiming,
+  FEED_GAP_FRACTION,
+  watchdogLeaseMs,
+  watchdogTimeout,
+} from "../../resources/fencing/watchdog.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { hasNoRunningOperations } from "../executor/operations.js";
 import { isQuorumConfirmedByDc, membershipLeaseStart } from "../leases/membership-lease.js";

@@ -1,4 +1,7 @@
-/** Runs the canary test (core/canary) while the DC has released a rollout's files to this node. */
+/** Runs the canary test (core/health/canary) while the DC has released a rollout's files to this node. */
+
+import { type ManagedFile, type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
 import {
   advanceCanary,
   type Canary,
@@ -7,14 +10,12 @@ import {
   resumeAsHolder,
   SAMPLE_INTERVAL_MS,
   withoutBaseline,
-} from "../../canary/canary.js";
-import { planCanary } from "../../canary/plan.js";
-import { takeSample } from "../../canary/sample.js";
-import { type ManagedFile, type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
-import { NEW_NODE_STATUS } from "../../cib/status.js";
+} from "../../health/canary/canary.js";
+import { planCanary } from "../../health/canary/plan.js";
+import { takeSample } from "../../health/canary/sample.js";
+import { EMPTY_SURVEY, type Survey } from "../../health/survey/survey.js";
 import type { ResourceId } from "../../model/names.js";
-import { findServices } from "../../scheduler/services.js";
-import { EMPTY_SURVEY, type Survey } from "../../survey/survey.js";
+import { findServices } from "../../resources/scheduler/services.js";
 import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import { activeInstances } from "./reload.js";

@@ -10,8 +10,8 @@
 import { allVersions, type ContentRef, findFile, type ManagedFile, NO_FILES } from "../../cib/files/managed-files.js";
 import { findRevision } from "../../cib/revisions/history.js";
 import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames } from "../../membership/view.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId } from "../../model/view-id.js";
 import { batchChunks, CHUNK_BYTES, isLastChunk } from "../../protocol/content-chunks.js";

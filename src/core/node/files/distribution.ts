@@ -6,7 +6,7 @@
  */
 import { requestedData } from "../../cib/files/file-changes.js";
 import { allVersions, type ContentRef, NO_FILES } from "../../cib/files/managed-files.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";

@@ -4,7 +4,6 @@
  * Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 
-import type { Loss } from "../../canary/loss.js";
 import { EMPTY_REPORT, mergeReports } from "../../cib/files/canary-report.js";
 import {
   findFile,
@@ -21,6 +20,7 @@ import { unloadedReports } from "../../cib/files/unloaded-files.js";
 import type { RolloutVerdict } from "../../cib/health/conditions.js";
 import { isFailedOperation, isProbe } from "../../cib/operations/operation-result.js";
 import { nameInCommand } from "../../cib/setups/resource-names.js";
+import type { Loss } from "../../health/canary/loss.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";

@@ -8,7 +8,7 @@
 import { fileState } from "../../cib/files/file-status.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";

@@ -8,7 +8,7 @@
 import { isDrainingStop, traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";

@@ -1,9 +1,9 @@
 /** A member's report on its managed files, which the DC stores in the node's conditions. */
 
-import type { CanaryPhase } from "../../canary/canary.js";
 import { findFile, type ManagedFile } from "../../cib/files/managed-files.js";
 import type { FileReport, RolloutVerdict } from "../../cib/health/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
+import type { CanaryPhase } from "../../health/canary/canary.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -3,12 +3,12 @@
 import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/files/file-changes.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
 import { MAX_RENEWAL_COMMAND_LENGTH, withRefusedRenewal } from "../../cib/files/refused-renewals.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { at } from "../../model/collections.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
-import { standbysFirst } from "../../scheduler/reload-order.js";
+import { standbysFirst } from "../../resources/scheduler/reload-order.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";

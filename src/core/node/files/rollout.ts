@@ -6,7 +6,6 @@
  * committed while one of the `rolloutMembers` lacks its files, or is still testing them.
  */
 
-import { withStatedChanges } from "../../canary/stated-changes.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import { mergeReports } from "../../cib/files/canary-report.js";
 import { endRollout } from "../../cib/files/file-changes.js";
@@ -21,16 +20,17 @@ import {
 import { withoutTestResults } from "../../cib/migrations/rollout-ending.js";
 import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
 import { conditionsChange } from "../../cib/status-changes.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { withStatedChanges } from "../../health/canary/stated-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
-import { memberNames } from "../../membership/view.js";
 import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { standbysFirst } from "../../scheduler/reload-order.js";
-import { findServices } from "../../scheduler/services.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { standbysFirst } from "../../resources/scheduler/reload-order.js";
+import { findServices } from "../../resources/scheduler/services.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { isUpgradeComplete } from "../config/migration.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";

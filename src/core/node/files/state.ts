@@ -1,12 +1,12 @@
 /** State of the managed files on this node, of reloads, and of the rollout that the DC drives. */
 
-import type { Canary } from "../../canary/canary.js";
 import type { Values } from "../../cib/configuration.js";
 import type { ContentRef, ManagedFile, ManagedFiles, RolloutResult } from "../../cib/files/managed-files.js";
 import type { FileReport, RolloutVerdict } from "../../cib/health/conditions.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Revision, RevisionVersion } from "../../cib/revisions/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
+import type { Canary } from "../../health/canary/canary.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";

@@ -10,7 +10,7 @@ import { obstacleToStart, servesNobody } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import type { NodeStatus, OperationRecord } from "../../cib/status.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { areIdentical, getOwn } from "../../model/records.js";

@@ -1,17 +1,17 @@
 /** Derives from the configuration what a node needs to serve the clients of each address. */
 
-import { describeService } from "../../address-probe/service.js";
 import { defaultRequires } from "../../cib/agent-defaults.js";
 import type { ConfiguredCheck } from "../../cib/health/checks.js";
 import { lacksAllServers, servesNobody } from "../../cib/health/node-faults.js";
 import { totalFailCount } from "../../cib/operations/failure-attributes.js";
 import { idleStatus } from "../../cib/status.js";
+import { describeService } from "../../health/probe/service.js";
 import type { ResourceId } from "../../model/names.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import type { CompileContext } from "../../scheduler/compile/context.js";
-import { hasWatchdog, type ScheduleInput } from "../../scheduler/input.js";
-import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
-import { findServices } from "../../scheduler/services.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import type { CompileContext } from "../../resources/scheduler/compile/context.js";
+import { hasWatchdog, type ScheduleInput } from "../../resources/scheduler/input.js";
+import type { PrimitiveSettings } from "../../resources/scheduler/resolve/settings.js";
+import { findServices } from "../../resources/scheduler/services.js";
 import { newestRevision } from "../context/queries.js";
 import type { AddressService, NodeState, ServiceCatalog, StepContext } from "./state.js";
 import { setFitnessState } from "./writer.js";

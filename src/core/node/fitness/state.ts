@@ -2,8 +2,8 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import type { ConfiguredCheck } from "../../cib/health/checks.js";
+import type { Fitness } from "../../cluster/witness/messages.js";
 import type { ResourceId } from "../../model/names.js";
-import type { Fitness } from "../../witness/messages.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Peers } from "../peers/state.js";
@@ -34,7 +34,7 @@ export interface ServiceCatalog {
   readonly allowsVoteTransfer: boolean;
 }
 
-/** A service (scheduler/services.ts) that has an address. */
+/** A service (resources/scheduler/services.ts) that has an address. */
 export interface AddressService {
   readonly parts: readonly ResourceId[];
   readonly addresses: readonly ResourceId[];

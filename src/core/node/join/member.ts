@@ -5,7 +5,7 @@ import { ancestryOf } from "../../cib/revisions/history.js";
 import { originOf } from "../../cib/revisions/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { revokedGrants } from "../../cib/tickets.js";
-import type { View } from "../../membership/view.js";
+import type { View } from "../../cluster/membership/view.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { dropEndedLifetimes } from "../availability/lifetimes.js";
 import { newestRevision } from "../context/queries.js";

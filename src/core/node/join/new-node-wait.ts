@@ -9,7 +9,7 @@
  * Scenario: test/scenario/reconfiguration/add-node-during-partition.scn
  */
 import type { ClusterStatus } from "../../cib/status.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { sortedKeys } from "../../model/names.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import type { DcState, NodeState, StepContext } from "./state.js";

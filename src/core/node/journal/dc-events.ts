@@ -5,11 +5,11 @@
  * the event that triggered the run.
  */
 
+import { fallbackComment } from "../../addresses/handover/reports.js";
 import type { Edit } from "../../cib/editing/edits.js";
 import type { CheckResults } from "../../cib/health/check-results.js";
 import { findCheck } from "../../cib/health/checks.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
-import { fallbackComment } from "../../handover/reports.js";
 import { isAttributeUpdate } from "../../journal/bookkeeping.js";
 import { compareEntryIds, type EntryId, type JournalEntry } from "../../journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../journal/event.js";
@@ -17,11 +17,11 @@ import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../.
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { RefusalCode } from "../../model/refusal.js";
-import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
-import { isComplete, type Transition } from "../../transition/transition.js";
+import type { TransitionPlan } from "../../resources/planner/scheduler-job.js";
+import { type Action, MAX_EXPLAINED_LINES } from "../../resources/scheduler/graph.js";
+import { isComplete, type Transition } from "../../resources/transition/transition.js";
 import { newestRevision } from "../context/queries.js";
 import { amendEntry, appendEntry, recordLocalEvent, storeStepEntries } from "./replication.js";
 import type { StepContext } from "./state.js";

@@ -1,5 +1,5 @@
 /** Journal events for links that fail and recover. */
-import type { LinkStatus } from "../../links/links.js";
+import type { LinkStatus } from "../../cluster/links/links.js";
 import { recordLocalEvent } from "./replication.js";
 import type { StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";

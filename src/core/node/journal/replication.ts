@@ -17,14 +17,14 @@
 
 import { extendVerdictLog } from "../../alerts/verdict-log.js";
 import type { Revision } from "../../cib/revisions/revision.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { silenceMs } from "../../cluster/membership/state.js";
+import { type Member, memberNames, type View } from "../../cluster/membership/view.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { entriesIn, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
 import { INITIAL_SYNC, type JournalSync } from "../../journal/state.js";
-import { actingView } from "../../membership/membership.js";
-import { silenceMs } from "../../membership/state.js";
-import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { Handlers } from "../context/subsystem.js";

@@ -1,5 +1,5 @@
 /**
- * Runs the state machine of this node's leased addresses (lease/holder.ts), and carries out its effects.
+ * Runs the state machine of this node's leased addresses (cluster/lease/holder.ts), and carries out its effects.
  *
  * Never: an expired address is reported to a new DC as running.
  */
@@ -11,8 +11,8 @@ import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import { isSameVersion, type Revision } from "../../cib/revisions/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
-import { assumeFirstLeases } from "../../lease/acks.js";
-import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
+import { assumeFirstLeases } from "../../cluster/lease/acks.js";
+import { type HolderEffect, type HolderInput, stepHolder } from "../../cluster/lease/holder.js";
 import {
   addressState,
   expiredAddresses,
@@ -21,16 +21,16 @@ import {
   heldLeases,
   type LeaseEffect,
   onlyRenewed,
-} from "../../lease/state.js";
-import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
-import type { FaultReport } from "../../membership/faults.js";
-import { memberNames } from "../../membership/view.js";
+} from "../../cluster/lease/state.js";
+import { EXTENDED_LEASE_MS, leaseMs } from "../../cluster/lease/timing.js";
+import type { FaultReport } from "../../cluster/membership/faults.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
-import { trySettings } from "../../scheduler/checked-view.js";
-import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
+import { trySettings } from "../../resources/scheduler/checked-view.js";
+import type { PrimitiveSettings } from "../../resources/scheduler/resolve/settings.js";
 import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";

@@ -1,17 +1,17 @@
-/** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
+/** Answers the questions that the state machine of leased addresses (cluster/lease/holder.ts) asks about this node. */
 
 import { releasesResource } from "../../cib/addresses/address-agents.js";
 import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { provesInactive } from "../../cib/operations/operation-result.js";
 import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import { acknowledgedByQuorum } from "../../lease/acks.js";
-import type { HolderEnvironment } from "../../lease/holder.js";
-import { isOverloaded } from "../../lease/lapses.js";
-import { actingView } from "../../membership/membership.js";
+import { acknowledgedByQuorum } from "../../cluster/lease/acks.js";
+import type { HolderEnvironment } from "../../cluster/lease/holder.js";
+import { isOverloaded } from "../../cluster/lease/lapses.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { hasQuorum } from "../../cluster/quorum/quorum.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn, memoize } from "../../model/records.js";
-import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { isMigratingAway } from "../executor/address-repair.js";

@@ -4,9 +4,9 @@
  *
  * Never: a claim is extended with the acknowledgement of a peer that has not stored the record.
  */
-import { peerClaimEnd } from "../../lease/acks.js";
-import { heldLeases } from "../../lease/state.js";
-import { leaseExpiredAt } from "../../lease/timing.js";
+import { peerClaimEnd } from "../../cluster/lease/acks.js";
+import { heldLeases } from "../../cluster/lease/state.js";
+import { leaseExpiredAt } from "../../cluster/lease/timing.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState } from "./writer.js";
 

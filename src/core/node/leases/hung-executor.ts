@@ -11,7 +11,7 @@
 import { traitsOf } from "../../cib/agent-traits.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import { addressState, isLease } from "../../lease/state.js";
+import { addressState, isLease } from "../../cluster/lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";

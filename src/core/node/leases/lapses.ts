@@ -1,10 +1,10 @@
-/** Tracks which leased addresses really answer, for the history and for the detection of a slow holder (lease/lapses.ts). */
+/** Tracks which leased addresses really answer, for the history and for the detection of a slow holder (cluster/lease/lapses.ts). */
 
 import type { LateVoters } from "../../cib/health/conditions.js";
-import { isLapsing, type LapseFacts, observeLapses, slownessOf } from "../../lease/lapses.js";
-import { causeOfLapse, observeWait, type Voter } from "../../lease/late-voters.js";
-import { type AddressState, heldLeases, isLease } from "../../lease/state.js";
-import { memberNames } from "../../membership/view.js";
+import { isLapsing, type LapseFacts, observeLapses, slownessOf } from "../../cluster/lease/lapses.js";
+import { causeOfLapse, observeWait, type Voter } from "../../cluster/lease/late-voters.js";
+import { type AddressState, heldLeases, isLease } from "../../cluster/lease/state.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";

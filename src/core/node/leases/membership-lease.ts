@@ -1,5 +1,5 @@
 /**
- * The membership lease: a node's proof, from heartbeat acknowledgements (lease/acks.ts), that it is still a member of a
+ * The membership lease: a node's proof, from heartbeat acknowledgements (cluster/lease/acks.ts), that it is still a member of a
  * quorate view.
  *
  * The watchdog (fencer/watchdog.ts) depends on this lease. An address lease begins with it, and is then renewed by a
@@ -16,11 +16,11 @@ import {
   recordSent,
   restartClaims,
   unconfirmedAbsences,
-} from "../../lease/acks.js";
-import { currentClaimMs } from "../../lease/claims.js";
-import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
-import { actingView } from "../../membership/membership.js";
-import type { View } from "../../membership/view.js";
+} from "../../cluster/lease/acks.js";
+import { currentClaimMs } from "../../cluster/lease/claims.js";
+import type { Heartbeat, HeartbeatAcks } from "../../cluster/membership/heartbeat.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import type { View } from "../../cluster/membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isQuorate, newestRevision } from "../context/queries.js";

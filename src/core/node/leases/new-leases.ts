@@ -3,13 +3,13 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { primitiveId, sortedKeys } from "../../model/names.js";
 import { shellQuote } from "../../model/shell.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { compile } from "../../scheduler/compile/compile.js";
-import type { ClusterView } from "../../scheduler/current.js";
-import { planProbes } from "../../scheduler/diff/monitors.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
-import type { ObservedInstance } from "../../scheduler/observe/observation.js";
-import { needsFencing } from "../../scheduler/resolve/settings.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { compile } from "../../resources/scheduler/compile/compile.js";
+import type { ClusterView } from "../../resources/scheduler/current.js";
+import { planProbes } from "../../resources/scheduler/diff/monitors.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
+import type { ObservedInstance } from "../../resources/scheduler/observe/observation.js";
+import { needsFencing } from "../../resources/scheduler/resolve/settings.js";
 
 /**
  * Returns an error if the change begins the lease of an address that an offline node may hold, or else undefined. That

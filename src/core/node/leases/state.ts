@@ -2,11 +2,11 @@
 
 import type { LateVoters, Slowness } from "../../cib/health/conditions.js";
 import type { Revision } from "../../cib/revisions/revision.js";
-import { type AckState, NO_ACKS } from "../../lease/acks.js";
-import { type LapseState, NO_LAPSES } from "../../lease/lapses.js";
-import type { Wait } from "../../lease/late-voters.js";
-import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
-import type { ClaimEnds } from "../../lease/takeover.js";
+import { type AckState, NO_ACKS } from "../../cluster/lease/acks.js";
+import { type LapseState, NO_LAPSES } from "../../cluster/lease/lapses.js";
+import type { Wait } from "../../cluster/lease/late-voters.js";
+import { type HolderState, INITIAL_HOLDER } from "../../cluster/lease/state.js";
+import type { ClaimEnds } from "../../cluster/lease/takeover.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { DiskState } from "../../protocol/host-io.js";

@@ -1,6 +1,6 @@
 /** Holds the membership lease and renews address leases. The DC waits for the leases of lost nodes to expire. */
 
-import { holderDeadline } from "../../lease/holder.js";
+import { holderDeadline } from "../../cluster/lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases, usesLeases } from "./addresses.js";
 import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";

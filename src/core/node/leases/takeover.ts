@@ -1,9 +1,9 @@
-/** Collects the claims of absent nodes at the join, and publishes their expiry in the status (lease/takeover.ts). */
+/** Collects the claims of absent nodes at the join, and publishes their expiry in the status (cluster/lease/takeover.ts). */
 
-import { peerClaimEnd } from "../../lease/acks.js";
-import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../lease/takeover.js";
-import { leaseExpiredAt } from "../../lease/timing.js";
-import { memberNames } from "../../membership/view.js";
+import { peerClaimEnd } from "../../cluster/lease/acks.js";
+import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../cluster/lease/takeover.js";
+import { leaseExpiredAt } from "../../cluster/lease/timing.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { cause } from "../../model/trace.js";
 import { isInMaintenance } from "../context/queries.js";
 import { witnessClaimsEndAt } from "../quorum/witness-client.js";

@@ -8,7 +8,7 @@
 import { type ClusterKey, removalTime } from "../../cib/membership/credentials.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import { compareVersions, credentialsOf } from "../../cib/revisions/revision.js";
-import { silenceMs } from "../../membership/state.js";
+import { silenceMs } from "../../cluster/membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { canonicalAddress } from "../../model/ip-address.js";

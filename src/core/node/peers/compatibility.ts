@@ -18,8 +18,8 @@ import {
   supportedLevel,
 } from "../../cib/revisions/feature-level.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../../cib/revisions/revision.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
-import { memberNames } from "../../membership/view.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";

@@ -9,10 +9,10 @@
  * needs no early exclusion (controller/lagging-member.ts).
  */
 
-import { isPeerFault } from "../../membership/faults.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
-import { impairedPathsTo } from "../../membership/path-quality.js";
-import { NEVER, overdueAfterMs, silenceMs } from "../../membership/state.js";
+import { isPeerFault } from "../../cluster/membership/faults.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
+import { impairedPathsTo } from "../../cluster/membership/path-quality.js";
+import { NEVER, overdueAfterMs, silenceMs } from "../../cluster/membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { ConnectionSample } from "../../protocol/host-io.js";

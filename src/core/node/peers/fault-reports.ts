@@ -8,9 +8,9 @@ import {
   isHungExecutor,
   isLocalFault,
   isPeerFault,
-} from "../../membership/faults.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
-import { silenceMs } from "../../membership/state.js";
+} from "../../cluster/membership/faults.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
+import { silenceMs } from "../../cluster/membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";

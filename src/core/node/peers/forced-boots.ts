@@ -2,13 +2,13 @@
  * Tracks which nodes still have the boot in which quorum was forced on them. The administrator has confirmed only that
  * the other nodes were off at that time. A machine that has been off since cannot know what they have done meanwhile.
  *
- * Each survivor stores its boot, and announces in its heartbeats whether it still has that boot. core/quorum decides.
+ * Each survivor stores its boot, and announces in its heartbeats whether it still has that boot. core/cluster/quorum decides.
  */
 
 import { confirmedOffNodes } from "../../cib/membership/membership-config.js";
 import { keptGenerationBeforeUpgrade } from "../../cib/migrations/forced-boot.js";
 import { generationOf, type Revision } from "../../cib/revisions/revision.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
 import type { NodeName } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState, StepContext } from "./state.js";

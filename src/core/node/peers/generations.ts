@@ -6,8 +6,8 @@
  */
 
 import { generationOf } from "../../cib/revisions/revision.js";
-import type { HeardGeneration, Heartbeat } from "../../membership/heartbeat.js";
-import { memberNames } from "../../membership/view.js";
+import type { HeardGeneration, Heartbeat } from "../../cluster/membership/heartbeat.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import type { Announcement } from "../../protocol/announcement.js";

@@ -1,6 +1,11 @@
 /** Tracks the state of each network link from the heartbeats sent and received on it. */
-import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
+import {
+  applyMembershipConfig,
+  handleHeartbeatSent,
+  handleLinkHeartbeat,
+  type LinksStep,
+} from "../../cluster/links/links.js";
+import type { Heartbeat } from "../../cluster/membership/heartbeat.js";
 import type { NodeName } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { NodeInput } from "../../protocol/host-io.js";

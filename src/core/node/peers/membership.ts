@@ -1,7 +1,7 @@
 /** The only writer of the membership state machine's state. */
 
-import { stepMembership } from "../../membership/membership.js";
-import type { MembershipEffect, MembershipInput } from "../../membership/state.js";
+import { stepMembership } from "../../cluster/membership/membership.js";
+import type { MembershipEffect, MembershipInput } from "../../cluster/membership/state.js";
 import type { StepContext } from "./state.js";
 import { setSharedState, untrackedSharedState } from "./writer.js";
 

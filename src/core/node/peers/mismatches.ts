@@ -11,8 +11,8 @@
 import { type ClusterKey, knownKeys } from "../../cib/membership/credentials.js";
 import { nodesById } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { NEVER, silenceMs } from "../../membership/state.js";
-import { memberNames } from "../../membership/view.js";
+import { NEVER, silenceMs } from "../../cluster/membership/state.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import { type Name, type NodeName, sortedKeys } from "../../model/names.js";

@@ -4,8 +4,8 @@
  */
 
 import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
-import type { PeerInfo } from "../../membership/heartbeat.js";
-import { memberNames } from "../../membership/view.js";
+import type { PeerInfo } from "../../cluster/membership/heartbeat.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";

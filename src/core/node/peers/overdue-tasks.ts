@@ -3,13 +3,13 @@
  * replies of members. Time during which this process was stalled does not count.
  */
 
-import { buildMonitorSpec } from "../../fencing/agent-spec.js";
-import { type AnnouncedFault, HUNG_EXECUTOR, isLocalFault } from "../../membership/faults.js";
-import { overdueAfterMs } from "../../membership/state.js";
-import { memberNames } from "../../membership/view.js";
+import { type AnnouncedFault, HUNG_EXECUTOR, isLocalFault } from "../../cluster/membership/faults.js";
+import { overdueAfterMs } from "../../cluster/membership/state.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
+import { buildMonitorSpec } from "../../resources/fencing/agent-spec.js";
 import { baseConnectionTimeout, scaledTimeout } from "./connection-faults.js";
 import type { NodeState, StepContext } from "./state.js";
 import { updateProgress } from "./writer.js";

@@ -8,7 +8,7 @@
  * than half of the token timeout, membership is told too, so that it does not mistake the pause for silent peers.
  */
 
-import type { Heartbeat, Stall } from "../../membership/heartbeat.js";
+import type { Heartbeat, Stall } from "../../cluster/membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";

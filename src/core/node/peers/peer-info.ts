@@ -7,7 +7,7 @@
 
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/revisions/feature-level.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
-import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
+import type { Heartbeat, PeerInfo } from "../../cluster/membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { pick } from "../../model/records.js";

@@ -8,13 +8,13 @@
  * its disk or executor withdraws by itself, provided that the others can continue without it.
  */
 
-import { type AnnouncedFault, isLocalFault, isPeerFault } from "../../membership/faults.js";
-import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER } from "../../membership/state.js";
+import { type AnnouncedFault, isLocalFault, isPeerFault } from "../../cluster/membership/faults.js";
+import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER } from "../../cluster/membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
+import { clusterOptions } from "../../resources/scheduler/resolve/cluster-options.js";
 import { isInMaintenance, newestRevision } from "../context/queries.js";
 import {
   delayedPeers,

@@ -4,7 +4,7 @@
  * During the outage, neighbours may have learned another location for this node's addresses, or missed that they moved
  * here. The host therefore announces the addresses again.
  */
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { NodeState, StepContext } from "./state.js";
 
 export function detectReconnect(context: StepContext, before: NodeState): void {

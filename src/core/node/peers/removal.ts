@@ -7,7 +7,7 @@
 
 import { removalTime } from "../../cib/membership/credentials.js";
 import { compareVersions, credentialsOf, generationOf } from "../../cib/revisions/revision.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -3,8 +3,8 @@
  * or an earlier incarnation of a member, has the key too and must not change anything.
  */
 
-import { actingView } from "../../membership/membership.js";
-import type { Member, View } from "../../membership/view.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import type { Member, View } from "../../cluster/membership/view.js";
 import { sameViewId } from "../../model/view-id.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { isQuorate } from "../context/queries.js";

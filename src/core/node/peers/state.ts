@@ -1,10 +1,10 @@
 /** State about the other nodes: links, epochs, stalls and faults. */
 
 import type { RevisionVersion } from "../../cib/revisions/revision.js";
-import { createLinks, type LinksState } from "../../links/links.js";
-import type { AnnouncedFault } from "../../membership/faults.js";
-import type { HeardGeneration, PeerInfo, Stall } from "../../membership/heartbeat.js";
-import { NEVER } from "../../membership/state.js";
+import { createLinks, type LinksState } from "../../cluster/links/links.js";
+import type { AnnouncedFault } from "../../cluster/membership/faults.js";
+import type { HeardGeneration, PeerInfo, Stall } from "../../cluster/membership/heartbeat.js";
+import { NEVER } from "../../cluster/membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { Name, NodeName } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";

@@ -1,7 +1,7 @@
 /** Tracks the other nodes: membership, links, epochs, stalls and faults. */
 
-import type { MembershipMessage } from "../../membership/messages.js";
-import type { Member } from "../../membership/view.js";
+import type { MembershipMessage } from "../../cluster/membership/messages.js";
+import type { Member } from "../../cluster/membership/view.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { announceIfDue, announcementDeadline, expireRejections } from "./announcements.js";
 import { rejectRequest } from "./compatibility.js";

@@ -1,7 +1,7 @@
 /** Begins and ends the probing of each service. One that this node knows to be down has a better explanation already. */
 
-import { type ProbePlan, planAddressProbes } from "../../address-probe/plan.js";
-import { resultOf, startTracker } from "../../address-probe/tracker.js";
+import { type ProbePlan, planAddressProbes } from "../../health/probe/plan.js";
+import { resultOf, startTracker } from "../../health/probe/tracker.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { newestRevision } from "../context/queries.js";

@@ -3,9 +3,9 @@
  * answered, across moves and restarts of the whole cluster. A revision would get in the way of the administrator's changes.
  */
 
-import type { ProbePlan } from "../../address-probe/plan.js";
-import { resultOf, type Tracker } from "../../address-probe/tracker.js";
 import { includesPort, type ProbeFailure } from "../../cib/health/probe-results.js";
+import type { ProbePlan } from "../../health/probe/plan.js";
+import { resultOf, type Tracker } from "../../health/probe/tracker.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { EventOf } from "../../journal/event.js";

@@ -1,8 +1,14 @@
 /** A round of the address probe: the holder inspects itself, and then another member tries the ports. */
 
-import { possibleProbers } from "../../address-probe/judge.js";
-import { portRequest } from "../../address-probe/plan.js";
-import { ATTEMPT_TIMEOUT_MS, type Inspection, PROBE_INTERVAL_MS, type ServicePort } from "../../address-probe/tasks.js";
+import { portLossName } from "../../cib/files/canary-report.js";
+import { resourcesOf } from "../../cib/files/managed-files.js";
+import { isUdp, type ProbedPort } from "../../cib/health/probe-results.js";
+import { PORT_PROTOCOL_LEVEL } from "../../cib/revisions/feature-level.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import { isFailingPort } from "../../health/canary/canary.js";
+import { possibleProbers } from "../../health/probe/judge.js";
+import { portRequest } from "../../health/probe/plan.js";
+import { ATTEMPT_TIMEOUT_MS, type Inspection, PROBE_INTERVAL_MS, type ServicePort } from "../../health/probe/tasks.js";
 import {
   nextInspection,
   portsToTry,
@@ -10,13 +16,7 @@ import {
   withAttempts,
   withInspection,
   withoutProber,
-} from "../../address-probe/tracker.js";
-import { isFailingPort } from "../../canary/canary.js";
-import { portLossName } from "../../cib/files/canary-report.js";
-import { resourcesOf } from "../../cib/files/managed-files.js";
-import { isUdp, type ProbedPort } from "../../cib/health/probe-results.js";
-import { PORT_PROTOCOL_LEVEL } from "../../cib/revisions/feature-level.js";
-import { actingView } from "../../membership/membership.js";
+} from "../../health/probe/tracker.js";
 import { append } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";

@@ -1,10 +1,10 @@
 /** State of the address probes of the services that this node holds. All times are monotonic. */
 
-import type { ProbePlan } from "../../address-probe/plan.js";
-import type { Inspection } from "../../address-probe/tasks.js";
-import type { Tracker } from "../../address-probe/tracker.js";
 import type { Values } from "../../cib/configuration.js";
 import type { ProbeResults } from "../../cib/health/probe-results.js";
+import type { ProbePlan } from "../../health/probe/plan.js";
+import type { Inspection } from "../../health/probe/tasks.js";
+import type { Tracker } from "../../health/probe/tracker.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";

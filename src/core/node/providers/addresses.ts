@@ -1,14 +1,10 @@
-/** Runs the reconciler of each address that a provider moves (providers/reconciler.ts), and makes its calls. */
+/** Runs the reconciler of each address that a provider moves (addresses/providers/reconciler.ts), and makes its calls. */
 
-import { isFailing, type ProviderReport } from "../../cib/health/provider-reports.js";
-import { deepEqual } from "../../model/deep-equal.js";
-import type { ResourceId } from "../../model/names.js";
-import { getOwn, withEntry, withoutKey } from "../../model/records.js";
-import { withEarlyTest, withRequestedTest } from "../../providers/access.js";
-import { restrictedAddresses, withPermissionToTake } from "../../providers/assignments.js";
-import type { DriverOperation, DriverResult } from "../../providers/driver.js";
-import { isArriving, mustYield } from "../../providers/phases.js";
-import { wantsProbe } from "../../providers/probe-evidence.js";
+import { withEarlyTest, withRequestedTest } from "../../addresses/providers/access.js";
+import { restrictedAddresses, withPermissionToTake } from "../../addresses/providers/assignments.js";
+import type { DriverOperation, DriverResult } from "../../addresses/providers/driver.js";
+import { isArriving, mustYield } from "../../addresses/providers/phases.js";
+import { wantsProbe } from "../../addresses/providers/probe-evidence.js";
 import {
   beginCall,
   endCall,
@@ -17,9 +13,13 @@ import {
   observe,
   reconcilerDeadline,
   withNewDriver,
-} from "../../providers/reconciler.js";
-import { reportOf } from "../../providers/report.js";
-import type { Reconciler } from "../../providers/state.js";
+} from "../../addresses/providers/reconciler.js";
+import { reportOf } from "../../addresses/providers/report.js";
+import type { Reconciler } from "../../addresses/providers/state.js";
+import { isFailing, type ProviderReport } from "../../cib/health/provider-reports.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { ResourceId } from "../../model/names.js";
+import { getOwn, withEntry, withoutKey } from "../../model/records.js";
 import { newestRevision } from "../context/queries.js";
 import { findFailingPeers, gatherFacts, isHolderOverdue } from "./facts.js";
 import { recordOwner, recordServers } from "./records.js";

@@ -1,18 +1,18 @@
-/** Answers the questions that the reconciler (providers/reconciler.ts) asks about this node and the cluster. */
+/** Answers the questions that the reconciler (addresses/providers/reconciler.ts) asks about this node and the cluster. */
 
+import type { Facts } from "../../addresses/providers/state.js";
 import { isUnreachable, untestedPorts } from "../../cib/health/probe-results.js";
 import { isFailing, newestSighting, providerReport } from "../../cib/health/provider-reports.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { primitivesInMaintenance, unmanagedPrimitives } from "../../cib/unmanaged.js";
-import { isAvailabilityMode } from "../../fencing/availability-mode.js";
-import { addressState, isLease } from "../../lease/state.js";
-import { actingView } from "../../membership/membership.js";
+import { addressState, isLease } from "../../cluster/lease/state.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import type { Facts } from "../../providers/state.js";
+import { isAvailabilityMode } from "../../resources/fencing/availability-mode.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { absentPeer } from "../fencer/absent-peer.js";

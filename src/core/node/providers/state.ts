@@ -1,11 +1,11 @@
 /** State of the addresses that a provider moves. All times are monotonic. */
 
+import type { Driver } from "../../addresses/providers/driver.js";
+import type { Reconciler } from "../../addresses/providers/state.js";
 import type { ProviderReports } from "../../cib/health/provider-reports.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { Driver } from "../../providers/driver.js";
-import type { Reconciler } from "../../providers/state.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Fencer } from "../fencer/state.js";
@@ -36,7 +36,7 @@ export interface ProviderAddress {
   readonly failingPeers: readonly NodeName[];
   /** Another member waits in vain. When that begins, the access of this node may have failed too. */
   readonly hasOverduePeer: boolean;
-  /** See providers/phases.ts and providers/probe-evidence.ts. */
+  /** See addresses/providers/phases.ts and addresses/providers/probe-evidence.ts. */
   readonly mustYield: boolean;
   readonly wantsProbe: boolean;
   readonly due: number;

@@ -1,12 +1,12 @@
 /** Derives from the configuration which addresses a provider moves, and how. */
 
+import { driverOf } from "../../addresses/providers/driver.js";
 import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import { isUdp } from "../../cib/health/probe-results.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import { sortedKeys } from "../../model/names.js";
-import { driverOf } from "../../providers/driver.js";
 import { computeComparisonPlan } from "../context/comparison-plan.js";
 import { newestRevision } from "../context/queries.js";
 import type { ProviderTarget, StepContext } from "./state.js";

@@ -1,7 +1,7 @@
-/** Applies quorum/stranded-members.ts to the DC's state. */
-import { memberNames } from "../../membership/view.js";
+/** Applies cluster/quorum/stranded-members.ts to the DC's state. */
+import { memberNames } from "../../cluster/membership/view.js";
+import { strandedMembers } from "../../cluster/quorum/stranded-members.js";
 import type { NodeName } from "../../model/names.js";
-import { strandedMembers } from "../../quorum/stranded-members.js";
 import { currentMembershipConfig, isQuorate } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 

@@ -1,10 +1,10 @@
-/** Runs the etcd quorum device (core/witness/etcd) on this node's connection to etcd. */
+/** Runs the etcd quorum device (core/cluster/witness/etcd) on this node's connection to etcd. */
 import type { EtcdOptions } from "../../cib/membership/membership-config.js";
-import { quorumDirectory } from "../../etcd/keys.js";
-import type { EtcdResult } from "../../etcd/messages.js";
-import type { WitnessClientInput } from "../../witness/client.js";
-import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
-import type { WitnessRequest } from "../../witness/messages.js";
+import { quorumDirectory } from "../../cluster/etcd/keys.js";
+import type { EtcdResult } from "../../cluster/etcd/messages.js";
+import type { WitnessClientInput } from "../../cluster/witness/client.js";
+import { type EtcdDeviceInput, stepEtcdDevice } from "../../cluster/witness/etcd/device.js";
+import type { WitnessRequest } from "../../cluster/witness/messages.js";
 import { findEtcdObstacle, isAwaitingRegistration, sendEtcdRequest } from "../etcd/connection.js";
 import type { StepContext } from "./state.js";
 import { setQuorumState } from "./writer.js";

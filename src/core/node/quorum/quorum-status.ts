@@ -7,13 +7,13 @@
 
 import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { evaluateQuorum, type QuorumResult } from "../../cluster/quorum/quorum.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import { joinPublic, publicText } from "../../model/public-text.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
-import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import { laterBootsAmong } from "../peers/forced-boots.js";
 import { isOverruled } from "../peers/generations.js";

@@ -1,12 +1,12 @@
 /** State of the quorum evaluation and the witness client. */
 
 import type { Revision } from "../../cib/revisions/revision.js";
-import type { AckState } from "../../lease/acks.js";
-import type { HolderState } from "../../lease/state.js";
+import type { AckState } from "../../cluster/lease/acks.js";
+import type { HolderState } from "../../cluster/lease/state.js";
+import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../cluster/witness/client.js";
+import { type EtcdChannel, type EtcdDeviceState, INITIAL_ETCD_DEVICE } from "../../cluster/witness/etcd/device.js";
+import type { WitnessRequest } from "../../cluster/witness/messages.js";
 import type { NodeName } from "../../model/names.js";
-import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/client.js";
-import { type EtcdChannel, type EtcdDeviceState, INITIAL_ETCD_DEVICE } from "../../witness/etcd/device.js";
-import type { WitnessRequest } from "../../witness/messages.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Etcd } from "../etcd/state.js";

@@ -15,10 +15,10 @@
 import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership/membership-config.js";
 import { findRevision } from "../../cib/revisions/history.js";
 import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { sumVotes } from "../../cluster/quorum/quorum.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { sumVotes } from "../../quorum/quorum.js";
 import { currentMembershipConfig, nodesToRemove } from "../context/queries.js";
 import { storedVersionsOf } from "../replication/history-sync.js";
 import type { StepContext } from "./state.js";

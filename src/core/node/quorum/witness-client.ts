@@ -17,14 +17,10 @@ import {
   witnessIdentity,
 } from "../../cib/membership/membership-config.js";
 import { credentialsOf } from "../../cib/revisions/revision.js";
-import type { EtcdResult } from "../../etcd/messages.js";
-import { currentClaimMs } from "../../lease/claims.js";
-import { memberNames } from "../../membership/view.js";
-import type { Millis } from "../../model/duration.js";
-import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { WitnessStatus } from "../../protocol/client-api.js";
-import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
-import { evaluateQuorum, forcedConfig, maxWitnessVotes, nonVotersOf, sumVotes } from "../../quorum/quorum.js";
+import type { EtcdResult } from "../../cluster/etcd/messages.js";
+import { currentClaimMs } from "../../cluster/lease/claims.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { evaluateQuorum, forcedConfig, maxWitnessVotes, nonVotersOf, sumVotes } from "../../cluster/quorum/quorum.js";
 import {
   awaitsVotes,
   holdsVotes,
@@ -33,7 +29,11 @@ import {
   type WitnessClientEnvironment,
   type WitnessClientInput,
   witnessClientDeadline,
-} from "../../witness/client.js";
+} from "../../cluster/witness/client.js";
+import type { Millis } from "../../model/duration.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { WitnessStatus } from "../../protocol/client-api.js";
+import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import { laterBootsAmong } from "../peers/forced-boots.js";
 import { isRemoved } from "../peers/removal.js";

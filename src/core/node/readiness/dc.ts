@@ -12,7 +12,7 @@ import { guardsPromotion } from "../../cib/promotion-guard.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
 import { estimateBytes, LIMITS } from "../../cib/validation/limits.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, primitiveId } from "../../model/names.js";

@@ -8,7 +8,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
-import type { ReadinessPlan } from "../../scheduler/readiness-plan.js";
+import type { ReadinessPlan } from "../../resources/scheduler/readiness-plan.js";
 import type { NodeState as Availability } from "../availability/state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";

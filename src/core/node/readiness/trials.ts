@@ -3,8 +3,8 @@
  * result back to the client. The result never enters the status. The DC journals every trial that is not inert.
  */
 import { describeTrial, isInertTrial } from "../../access/trial-effects.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { PERMITTED_LIMITS, truncateCommand } from "../../journal/truncation.js";
-import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";

@@ -10,7 +10,7 @@
 
 import type { NodeConditions } from "../../cib/health/conditions.js";
 import { conditionsChange, type StatusChange } from "../../cib/status-changes.js";
-import { memberNames, type View } from "../../membership/view.js";
+import { memberNames, type View } from "../../cluster/membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";

@@ -9,7 +9,7 @@
  */
 import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/revisions/history.js";
 import { compareVersions, includesVersion, type RevisionVersion, versionKey } from "../../cib/revisions/revision.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { replicate } from "./broadcast.js";
 import { removeStoredVersion } from "./member-stores.js";

@@ -29,7 +29,7 @@
 
 import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";

@@ -6,7 +6,7 @@
  */
 
 import { type Activity, plannedActivity } from "../../protocol/activity.js";
-import { describeTransition } from "../../transition/transition.js";
+import { describeTransition } from "../../resources/transition/transition.js";
 import { isWriting } from "../config/commit.js";
 import type { StepContext } from "./state.js";
 

@@ -1,8 +1,8 @@
 /** Requests that set transient node attributes. */
 
+import { isDrainProgress } from "../../addresses/handover/reports.js";
 import { isPrivateAttribute } from "../../cib/private-attributes.js";
 import { withEndOfStandby } from "../../cib/standby.js";
-import { isDrainProgress } from "../../handover/reports.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";

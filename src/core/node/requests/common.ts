@@ -1,6 +1,6 @@
 /** Replies and errors that the request handlers share. */
 
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";

@@ -1,14 +1,14 @@
 /** Requests that fence a node, confirm that it is down, or clean up the fencing history. */
 
 import type { OneShotRequest } from "../../cib/status.js";
-import { visibleFencingHistory } from "../../fencing/summary.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
-import { findFencingObstacle } from "../../scheduler/request-obstacles.js";
+import { visibleFencingHistory } from "../../resources/fencing/summary.js";
+import { findFencingObstacle } from "../../resources/scheduler/request-obstacles.js";
 import type { Continuation } from "../context/continuation.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";

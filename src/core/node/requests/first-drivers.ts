@@ -7,12 +7,12 @@
  * Never: a trial calls `assign`. Scenarios: test/scenario/first-configuration
  */
 
+import { type DriverCall, driverOf } from "../../addresses/providers/driver.js";
 import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { type DriverCall, driverOf } from "../../providers/driver.js";
 import { isListening, isOutsideCluster } from "../peers/discovery.js";
 import { awaitsDriverTrial, setDriverVerdict } from "../peers/node-file.js";
 import type { FirstDriverTrial, NodeState, StepContext } from "./state.js";

@@ -3,18 +3,18 @@
  * docs/internals/safety.md has the argument.
  *
  * One revision lists those nodes and begins a new generation. Each node leaves the list when it returns, through an
- * ordinary membership change (quorum/adaptation.ts). The force ends with the members' boots (peers/forced-boots.ts).
+ * ordinary membership change (cluster/quorum/adaptation.ts). The force ends with the members' boots (peers/forced-boots.ts).
  */
 
 import { isEmptyVersion } from "../../cib/revisions/history.js";
-import { silenceMs } from "../../membership/state.js";
-import { memberNames } from "../../membership/view.js";
+import { silenceMs } from "../../cluster/membership/state.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { withForcedQuorum } from "../../cluster/quorum/adaptation.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { getOwn, pick } from "../../model/records.js";
 import type { Refusal } from "../../model/refusal.js";
 import { shellLine } from "../../model/shell.js";
 import type { QueuedRequest, RequestOf } from "../../protocol/client-api.js";
-import { withForcedQuorum } from "../../quorum/adaptation.js";
 import { proposeRevision } from "../config/commit.js";
 import { currentMembershipConfig, effectiveMembershipConfig, isQuorate, nodesToRemove } from "../context/queries.js";
 import { highestGeneration } from "../peers/generations.js";

@@ -1,6 +1,6 @@
 /** Forwards the requests of this node's clients to the DC, and its responses back to them. */
 
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { findRequestObstacle } from "../peers/compatibility.js";

@@ -3,7 +3,7 @@
 import { credentialValues } from "../../access/secret-masking.js";
 import { primitivesOf } from "../../cib/configuration.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { RequestOf, RequestOrigin, Response } from "../../protocol/client-api.js";
 import type { DiagnosisSubject } from "../../protocol/diagnosis.js";

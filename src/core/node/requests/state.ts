@@ -1,7 +1,7 @@
 /** State of the administrator requests that are in progress. */
 
 import type { QueuedRequest } from "../../protocol/client-api.js";
-import type { OneShotMove } from "../../scheduler/move-request.js";
+import type { OneShotMove } from "../../resources/scheduler/move-request.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Files } from "../files/state.js";

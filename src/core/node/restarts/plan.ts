@@ -1,12 +1,12 @@
 /** Decides whether a restart is tested, and what each node measures. */
 
-import { planRestartTest } from "../../canary/restart-test.js";
 import { allResources, type Configuration, descendantsOf, primitivesOf } from "../../cib/configuration.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import type { RestartRequest } from "../../cib/status.js";
+import { planRestartTest } from "../../health/canary/restart-test.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { findServices } from "../../scheduler/services.js";
+import { findServices } from "../../resources/scheduler/services.js";
 import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import type { Context } from "../context/step-context.js";

@@ -3,7 +3,7 @@
  * (files/requests.ts), and stops at the first answer that has an error.
  */
 
-import { afterRestart, beginRestartTest } from "../../canary/restart-test.js";
+import { afterRestart, beginRestartTest } from "../../health/canary/restart-test.js";
 import { getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";

@@ -1,6 +1,6 @@
 /** The parts of a run that restarts and reloads share. */
 
-import { type RestartTest, samplePauseMs } from "../../canary/restart-test.js";
+import { type RestartTest, samplePauseMs } from "../../health/canary/restart-test.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Run, StepContext } from "./state.js";
 

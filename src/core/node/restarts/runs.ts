@@ -1,17 +1,22 @@
 /** Follows the restart requests in the status and the DC's reloads, takes the samples of their tests, and derives the results to report. */
 
-import { nextSurvey } from "../../canary/canary.js";
-import { advanceRestartTest, afterRestart, beginRestartTest, type RestartTest } from "../../canary/restart-test.js";
-import { takeSample } from "../../canary/sample.js";
 import type { RestartResult } from "../../cib/health/conditions.js";
 import { awaitsOwnCheck } from "../../cib/health/node-faults.js";
 import { hasRestarted, isTestedRestart, type TestedRestart } from "../../cib/health/restart-results.js";
 import { NEW_NODE_STATUS, pendingRequests } from "../../cib/status.js";
+import { nextSurvey } from "../../health/canary/canary.js";
+import {
+  advanceRestartTest,
+  afterRestart,
+  beginRestartTest,
+  type RestartTest,
+} from "../../health/canary/restart-test.js";
+import { takeSample } from "../../health/canary/sample.js";
+import { EMPTY_SURVEY } from "../../health/survey/survey.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { areIdentical, getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
-import { EMPTY_SURVEY } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
 import { isActive, isHolder } from "../files/canary.js";
 import { findClone, planOn } from "./plan.js";

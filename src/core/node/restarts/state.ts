@@ -1,7 +1,7 @@
 /** State of this node's tests in rolling restarts and reloads. All times are monotonic. */
 
-import type { RestartTest } from "../../canary/restart-test.js";
 import type { RestartResults } from "../../cib/health/conditions.js";
+import type { RestartTest } from "../../health/canary/restart-test.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { Slice } from "../context/state.js";

@@ -3,9 +3,9 @@
 import { reportedBackends } from "../../cib/health/backend-states.js";
 import { nodeFaults } from "../../cib/health/node-faults.js";
 import type { NodeStatus } from "../../cib/status.js";
+import { textOf } from "../../health/forecast/fault-texts.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { getOwn } from "../../model/records.js";
-import { textOf } from "../../services/fault-texts.js";
 import { newestRevision } from "../context/queries.js";
 import { sendAlerts } from "../journal/alerts.js";
 import type { StepContext } from "./state.js";

@@ -1,7 +1,5 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
-import { PROBE_INTERVAL_MS } from "../../address-probe/tasks.js";
-import { untestedDifferences } from "../../address-probe/untested-holder.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import type { EstimatedTime } from "../../cib/health/backend-attributes.js";
 import {
@@ -14,15 +12,17 @@ import {
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import { PROBE_INTERVAL_MS } from "../../health/probe/tasks.js";
+import { untestedDifferences } from "../../health/probe/untested-holder.js";
 import { MAX_MIGRATION_PAUSE_MS, type ServingDoubt, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import { resourcesNamed } from "../../scheduler/compile/context.js";
-import { primitivesIn } from "../../scheduler/resolve/settings.js";
-import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
+import { resourcesNamed } from "../../resources/scheduler/compile/context.js";
+import { primitivesIn } from "../../resources/scheduler/resolve/settings.js";
+import { findServices, type Service, type ServicePart } from "../../resources/scheduler/services.js";
 import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnBackends } from "./backend-alerts.js";

@@ -5,7 +5,7 @@ import type { NodeStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { ServingDoubt, ServingPeriod } from "../../journal/event.js";
 import type { ResourceId } from "../../model/names.js";
-import type { Service } from "../../scheduler/services.js";
+import type { Service } from "../../resources/scheduler/services.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Providers, ProvidersSlice } from "../providers/state.js";

@@ -15,10 +15,10 @@
 
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";
-import { heldLeases } from "../../lease/state.js";
-import { EXTENDED_LEASE_MS } from "../../lease/timing.js";
-import { actingView } from "../../membership/membership.js";
-import type { View } from "../../membership/view.js";
+import { heldLeases } from "../../cluster/lease/state.js";
+import { EXTENDED_LEASE_MS } from "../../cluster/lease/timing.js";
+import { actingView } from "../../cluster/membership/membership.js";
+import type { View } from "../../cluster/membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";

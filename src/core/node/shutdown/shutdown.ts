@@ -2,7 +2,7 @@
  * Clean shutdown of a node.
  *
  * The DC marks a node (cib/node-stops.ts) when its daemon has got a signal, or at an administrator's request. The scheduler
- * then moves its resources away. When the cluster is idle and the node may leave (scheduler/departures.ts), the DC records
+ * then moves its resources away. When the cluster is idle and the node may leave (resources/scheduler/departures.ts), the DC records
  * it as `left` and grants the shutdown.
  * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
@@ -18,12 +18,12 @@ import {
 import { lockAttributes } from "../../cib/shutdown-locks.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { checkedView, tryView } from "../../scheduler/checked-view.js";
-import { activeInstancesOn, findDepartures, remainingInstances } from "../../scheduler/departures.js";
-import type { Activity } from "../../scheduler/observe/observation.js";
+import { checkedView, tryView } from "../../resources/scheduler/checked-view.js";
+import { activeInstancesOn, findDepartures, remainingInstances } from "../../resources/scheduler/departures.js";
+import type { Activity } from "../../resources/scheduler/observe/observation.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";

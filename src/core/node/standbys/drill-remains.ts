@@ -11,9 +11,9 @@ import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { memoize } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { supersededDrillConstraints } from "../../scheduler/compile/superseded-drills.js";
-import type { ScheduleInput } from "../../scheduler/input.js";
+import { tryView } from "../../resources/scheduler/checked-view.js";
+import { supersededDrillConstraints } from "../../resources/scheduler/compile/superseded-drills.js";
+import type { ScheduleInput } from "../../resources/scheduler/input.js";
 import { findChangeObstacle, isWriting, proposeRevision } from "../config/commit.js";
 import type { StepContext } from "./state.js";
 

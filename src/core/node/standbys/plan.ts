@@ -1,8 +1,8 @@
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../health/standbys/plan.js";
 import { memoize } from "../../model/records.js";
-import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../standbys/plan.js";
 import { computeComparisonPlan } from "../context/comparison-plan.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";

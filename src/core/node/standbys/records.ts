@@ -5,16 +5,16 @@
 
 import { allResources } from "../../cib/configuration.js";
 import type { Comparison, Comparisons, Difference, HolderRecord } from "../../cib/health/comparisons.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { describeDifference } from "../../health/forecast/fault-texts.js";
+import { afterCleanup, newRecord } from "../../health/standbys/holder-records.js";
+import { recalledComparison } from "../../health/standbys/judge.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
-import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn, mapValues } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
-import type { OneShotMove } from "../../scheduler/move-request.js";
-import { describeDifference } from "../../services/fault-texts.js";
-import { afterCleanup, newRecord } from "../../standbys/holder-records.js";
-import { recalledComparison } from "../../standbys/judge.js";
+import type { OneShotMove } from "../../resources/scheduler/move-request.js";
 import { newestRevision } from "../context/queries.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { recordLocalEvent } from "../journal/replication.js";

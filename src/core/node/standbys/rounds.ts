@@ -1,21 +1,21 @@
 /** A round of the comparison: every member surveys itself, then they try each other's ports, and the DC judges. */
 
-import { ATTEMPT_TIMEOUT_MS } from "../../address-probe/tasks.js";
 import type { Comparison, Difference } from "../../cib/health/comparisons.js";
 import { isUnreachable } from "../../cib/health/probe-results.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames } from "../../cluster/membership/view.js";
+import { ATTEMPT_TIMEOUT_MS } from "../../health/probe/tasks.js";
+import { findExpiringCertificates } from "../../health/standbys/certificates.js";
+import { findClosedPorts, planFirewallTests } from "../../health/standbys/firewalls.js";
+import { unreachablePorts } from "../../health/standbys/holder-records.js";
+import { judgeService } from "../../health/standbys/judge.js";
+import type { Observations } from "../../health/standbys/observations.js";
+import { findProbeDoubts } from "../../health/standbys/probe-doubts.js";
+import type { Endpoint } from "../../health/survey/survey.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
-import { findExpiringCertificates } from "../../standbys/certificates.js";
-import { findClosedPorts, planFirewallTests } from "../../standbys/firewalls.js";
-import { unreachablePorts } from "../../standbys/holder-records.js";
-import { judgeService } from "../../standbys/judge.js";
-import type { Observations } from "../../standbys/observations.js";
-import { findProbeDoubts } from "../../standbys/probe-doubts.js";
-import type { Endpoint } from "../../survey/survey.js";
 import { newestRevision } from "../context/queries.js";
 import { hasHungExecutor } from "../peers/fault-reports.js";
 import { changeStatus, setCondition } from "../replication/broadcast.js";

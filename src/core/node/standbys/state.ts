@@ -2,10 +2,10 @@
 
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
+import type { Observations } from "../../health/standbys/observations.js";
+import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../health/standbys/plan.js";
 import type { NodeName } from "../../model/names.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { Observations } from "../../standbys/observations.js";
-import { type ComparisonPlan, NOTHING_TO_COMPARE } from "../../standbys/plan.js";
 import type { NodeState as Config } from "../config/state.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";

@@ -1,13 +1,13 @@
 /**
- * Runs the arbitration of each automatic ticket (core/tickets) on the DC, and grants or revokes the ticket to match.
+ * Runs the arbitration of each automatic ticket (core/resources/tickets) on the DC, and grants or revokes the ticket to match.
  *
  * Never: the scheduler of a new view sees a grant whose lease no member knows to be running.
  * Never: a DC without quorum renews a lease. It keeps the grant until the lease ends, in case quorum returns.
  */
 import type { TicketOptions } from "../../cib/membership/membership-config.js";
 import { findTicket, REVOKED_TICKET, type TicketArbitration, type TicketStatus } from "../../cib/tickets.js";
-import type { EtcdResult } from "../../etcd/messages.js";
-import { actingView } from "../../membership/membership.js";
+import type { EtcdResult } from "../../cluster/etcd/messages.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import { sameViewId } from "../../model/view-id.js";
@@ -19,9 +19,14 @@ import {
   pollDeadline,
   requestTimeoutMs,
   suspend,
-} from "../../tickets/arbitration.js";
-import { describeArbitration } from "../../tickets/report.js";
-import { type Arbitration, type ArbitrationStep, INITIAL_ARBITRATION, type Tenure } from "../../tickets/state.js";
+} from "../../resources/tickets/arbitration.js";
+import { describeArbitration } from "../../resources/tickets/report.js";
+import {
+  type Arbitration,
+  type ArbitrationStep,
+  INITIAL_ARBITRATION,
+  type Tenure,
+} from "../../resources/tickets/state.js";
 import { isQuorate } from "../context/queries.js";
 import { setTicket } from "../controller/tickets.js";
 import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";

@@ -5,12 +5,12 @@
  * sending its query, and a new DC from the start of its view. No delay can therefore extend a lease.
  */
 import { findTicket } from "../../cib/tickets.js";
-import { actingView } from "../../membership/membership.js";
+import { actingView } from "../../cluster/membership/membership.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { mapValues } from "../../model/records.js";
 import type { MessageOf, RemainingTicketLeases } from "../../protocol/peer-messages.js";
-import { pollIntervalMs } from "../../tickets/timing.js";
+import { pollIntervalMs } from "../../resources/tickets/timing.js";
 import type { NodeState, StepContext, TicketLease } from "./state.js";
 import { setTicketsState } from "./writer.js";
 

@@ -2,8 +2,8 @@
 
 import type { Millis } from "../../model/duration.js";
 import type { ViewId } from "../../model/view-id.js";
-import type { DependentsReport } from "../../tickets/dependents.js";
-import type { Arbitration } from "../../tickets/state.js";
+import type { DependentsReport } from "../../resources/tickets/dependents.js";
+import type { Arbitration } from "../../resources/tickets/state.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Controller } from "../controller/state.js";

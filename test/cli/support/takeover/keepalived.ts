@@ -5,7 +5,7 @@ import { returnToKeepalived } from "../../../../src/cli/crm/setup/keepalived/giv
 import { listChecks } from "../../../../src/core/cib/health/checks.js";
 import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
-import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
+import type { ResourceAction } from "../../../../src/core/resources/scheduler/graph.js";
 import { ADDRESS, type Machine, Model } from "./model.js";
 
 /** What keepalived tracks: HAProxy on every node, or a database that is the primary on one. */

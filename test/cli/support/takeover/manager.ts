@@ -5,10 +5,10 @@ import { clusterProperty } from "../../../../src/core/cib/options/registry.js";
 import type { NodeStatus } from "../../../../src/core/cib/status.js";
 import { inputWithSecrets } from "../../../../src/core/client/scheduler-input.js";
 import { mapValues } from "../../../../src/core/model/records.js";
-import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
-import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
+import { applyGraph } from "../../../../src/core/resources/planner/apply-graph.js";
+import type { ResourceAction } from "../../../../src/core/resources/scheduler/graph.js";
+import { runScheduler } from "../../../../src/core/resources/scheduler/pipeline.js";
 
 const MAX_TRANSITIONS = 30;
 

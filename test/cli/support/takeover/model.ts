@@ -10,7 +10,7 @@ import { Interruption } from "../../../../src/cli/common/interruption.js";
 import type { Invocation } from "../../../../src/cli/crm/command.js";
 import { type Surroundings, THIS_MACHINE } from "../../../../src/cli/crm/setup/surroundings.js";
 import { Session } from "../../../../src/cli/operations/session.js";
-import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../../src/core/cluster/joining/initial-configuration.js";
 import { OcfRc } from "../../../../src/core/model/ocf.js";
 import { plannedActivity } from "../../../../src/core/protocol/activity.js";
 import type { Request, RequestOf } from "../../../../src/core/protocol/client-api.js";
@@ -21,7 +21,7 @@ import {
   PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../../../src/core/protocol/host-tasks.js";
-import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
+import type { ResourceAction } from "../../../../src/core/resources/scheduler/graph.js";
 import { Manager } from "./manager.js";
 
 export const ADDRESS = "198.18.0.100";

@@ -6,7 +6,7 @@ import { stateElement } from "../../../../src/cli/operations/backends/conversion
 import { PacemakerNotConnected } from "../../../../src/cli/operations/pacemaker.js";
 import { type PlacementChange, withMaintenance } from "../../../../src/core/change/imported-placement.js";
 import { nodeIdsByName } from "../../../../src/core/cib/membership/membership-config.js";
-import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
+import type { ResourceAction } from "../../../../src/core/resources/scheduler/graph.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { printXml } from "../../../../src/formats/xml/printer.js";
 import { Manager } from "./manager.js";

@@ -10,8 +10,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CertificateAuthority } from "../../../../lab/services/certificate-authority.js";
 import { Etcd, whyEtcdUnavailable } from "../../../../lab/services/etcd.js";
 import type { EtcdOptions } from "../../../../src/core/cib/membership/membership-config.js";
-import { type EtcdOperation, type EtcdRequest, readRequest } from "../../../../src/core/etcd/messages.js";
-import { detectRollback } from "../../../../src/core/etcd/registration.js";
+import { type EtcdOperation, type EtcdRequest, readRequest } from "../../../../src/core/cluster/etcd/messages.js";
+import { detectRollback } from "../../../../src/core/cluster/etcd/registration.js";
 import { EtcdClient } from "../../../../src/daemon/etcd/client.js";
 import { eventually } from "../../../lab/support/eventually.js";
 

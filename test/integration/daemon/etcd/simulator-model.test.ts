@@ -15,7 +15,7 @@ import {
   type EtcdResult,
   type EtcdSuccess,
   readRequest,
-} from "../../../../src/core/etcd/messages.js";
+} from "../../../../src/core/cluster/etcd/messages.js";
 import { EtcdClient } from "../../../../src/daemon/etcd/client.js";
 import { eventually } from "../../../lab/support/eventually.js";
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { OperationSpec } from "../../../../src/core/cib/operations/operation-spec.js";
-import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
+import type { FenceAgentSpec } from "../../../../src/core/resources/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
 import { NO_CALLBACKS, testPaths } from "../../../unit/daemon/executor/executor-fixture.js";

@@ -12,7 +12,7 @@ import { activeNode, Cluster, isMember } from "../../../../lab/cluster/cluster.j
 import { monotonicMs } from "../../../../lab/common/monotonic.js";
 import type { Lab } from "../../../../lab/lab.js";
 import type { Machine } from "../../../../lab/namespaces/machine.js";
-import { type ActiveView, instanceViews } from "../../../../src/core/scheduler/current.js";
+import { type ActiveView, instanceViews } from "../../../../src/core/resources/scheduler/current.js";
 import type { StatusModel } from "../../../../src/status/model.js";
 import type { AgentScenario, NodeObservation, ScenarioEnvironment } from "./scenario.js";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reportDrains } from "../../../../src/cli/operations/drain-progress.js";
+import { DRAIN_DEADLINE_ATTRIBUTE } from "../../../../src/core/addresses/handover/settings.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { DRAIN_DEADLINE_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState, member, record, VIP } from "../../status/cluster-states.js";
 

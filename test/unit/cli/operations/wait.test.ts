@@ -6,7 +6,10 @@ import { readState, waitFor } from "../../../../src/cli/operations/changes/wait.
 import { findOutage } from "../../../../src/cli/operations/changes/watch.js";
 import { Session } from "../../../../src/cli/operations/session.js";
 import { NO_OPTIONS } from "../../../../src/cli/operations/session-services.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
+import {
+  DRAIN_DEADLINE_ATTRIBUTE,
+  HELD_CONNECTIONS_ATTRIBUTE,
+} from "../../../../src/core/addresses/handover/settings.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { useVirtualTime } from "../../../virtual-time.js";
 import { ban, stateOf, watchOfAll } from "../../core/change/watch-states.js";

@@ -6,7 +6,7 @@ import { readConfiguration } from "../../../../sim/scenario/configuration-text.j
 import { Scenario } from "../../../../sim/scenario/scenario.js";
 import { withConfiguration } from "../../../../src/core/change/change.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
-import { forecast } from "../../../../src/core/services/forecast.js";
+import { forecast } from "../../../../src/core/health/forecast/forecast.js";
 import { clusterState } from "../../../../src/wire/codecs/cluster-state.js";
 
 const POWER = "primitive power stonith:fence_sim";

@@ -2,11 +2,11 @@
 /** The plan and the status give a proxy's own limit if it ends a drain early. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { stopLimitAttribute } from "../../../../src/core/addresses/handover/stop-limit.js";
 import { describeImpact } from "../../../../src/core/change/consequence.js";
 import { predictImpact } from "../../../../src/core/change/predict.js";
 import type { OperationRecord } from "../../../../src/core/cib/status.js";
 import { applyChanges } from "../../../../src/core/cib/status-changes.js";
-import { stopLimitAttribute } from "../../../../src/core/handover/stop-limit.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { listDrains } from "../../../../src/status/resources/drains.js";
 import { HAPROXY, NOW, record } from "../../status/cluster-states.js";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planAddressProbes } from "../../../../src/core/address-probe/plan.js";
 import { portGrace, portsToKeep } from "../../../../src/core/change/watched-ports.js";
+import { planAddressProbes } from "../../../../src/core/health/probe/plan.js";
 import { at } from "../../../../src/core/model/collections.js";
 import { stateOf } from "./watch-states.js";
 

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { lockAttribute } from "../../../../src/core/cib/shutdown-locks.js";
 import type { NodeState } from "../../../../src/core/cib/status.js";
-import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
-import { instanceFlags, instanceViews } from "../../../../src/core/scheduler/current.js";
+import { checkedView } from "../../../../src/core/resources/scheduler/checked-view.js";
+import { instanceFlags, instanceViews } from "../../../../src/core/resources/scheduler/current.js";
 import { CONFIGURATION, member } from "../../status/cluster-states.js";
 
 function flagsOfVip(state: NodeState): readonly string[] {

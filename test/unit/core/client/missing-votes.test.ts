@@ -6,7 +6,7 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { describeMissingVotes } from "../../../../src/core/client/missing-votes.js";
-import { evaluateQuorum } from "../../../../src/core/quorum/quorum.js";
+import { evaluateQuorum } from "../../../../src/core/cluster/quorum/quorum.js";
 
 /** The text on `a`, which is alone. */
 function adviceOnA(

@@ -7,7 +7,7 @@ import { runScenario } from "../../../../sim/scenario/run.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import { MAX_BATCH_INPUTS, takeInput } from "../../../../src/core/node/batches.js";
 import type { NodeEffect, NodeInput } from "../../../../src/core/protocol/host-io.js";
-import { MAX_CONCURRENT_HANDOVERS } from "../../../../src/core/transition/transition.js";
+import { MAX_CONCURRENT_HANDOVERS } from "../../../../src/core/resources/transition/transition.js";
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index);
 

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership/membership-config.js";
-import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
+import type { Heartbeat } from "../../../../src/core/cluster/membership/heartbeat.js";
 import { clusterState, createNode, nextDeadline, stepNode } from "../../../../src/core/node/node.js";
 import type { NodeEffect, NodeInput, NodeSettings } from "../../../../src/core/protocol/host-io.js";
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readlinkSync, statSync, symlinkSync, writeFil
 import { join } from "node:path";
 import { test } from "node:test";
 import { CorosyncConfFile } from "../../../../src/daemon/config/corosync-conf-file.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 

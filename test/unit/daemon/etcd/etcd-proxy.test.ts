@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { readRequest } from "../../../../src/core/etcd/messages.js";
+import { readRequest } from "../../../../src/core/cluster/etcd/messages.js";
 import { EtcdProxy, IDLE_TIMEOUT_MS } from "../../../../src/daemon/etcd/etcd-proxy.js";
 import { holdTimeout } from "../../../hold-timeout.js";
 import { eventually } from "../../../lab/support/eventually.js";

@@ -6,7 +6,7 @@ import { Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, it, type TestContext, test } from "node:test";
-import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
+import type { FenceAgentSpec } from "../../../../src/core/resources/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
 import { holdTimeout } from "../../../hold-timeout.js";

@@ -6,7 +6,11 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readIfPresent } from "../../../../src/agents/builtin/agent.js";
-import { DRIVER_TIMEOUTS_MS, type DriverCall, type DriverResult } from "../../../../src/core/providers/driver.js";
+import {
+  DRIVER_TIMEOUTS_MS,
+  type DriverCall,
+  type DriverResult,
+} from "../../../../src/core/addresses/providers/driver.js";
 import { runDriver } from "../../../../src/daemon/executor/provider-driver.js";
 import { holdTimeout } from "../../../hold-timeout.js";
 import { eventually } from "../../../lab/support/eventually.js";

@@ -1,7 +1,7 @@
 // Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { extendedClaimMs, lifetimeBehindGate } from "../../../../src/core/lease/timing.js";
+import { extendedClaimMs, lifetimeBehindGate } from "../../../../src/core/cluster/lease/timing.js";
 import { MAX_TOKEN_MS } from "../../../../src/core/model/timing.js";
 import { GatedAddresses } from "../../../../src/daemon/gate/gated-addresses.js";
 import { planRenewal, unconfirmed } from "../../../../src/daemon/gate/timeouts.js";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { type TestContext, test } from "node:test";
-import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
+import type { Heartbeat } from "../../../../src/core/cluster/membership/heartbeat.js";
 import { AnnouncementSeal } from "../../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "../../../../src/daemon/links/heartbeat-links.js";
 import type { NodeAddresses } from "../../../../src/daemon/links/node-addresses.js";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { readSavedSchedulerInput } from "../../../../src/client/saved-scheduler-input.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/resources/planner/scheduler-job.js";
 import { SchedulerInputArchive } from "../../../../src/daemon/scheduler/scheduler-input-archive.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 

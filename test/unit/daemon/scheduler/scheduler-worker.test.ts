@@ -4,7 +4,7 @@ import { test } from "node:test";
 import pino from "pino";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../../src/core/cib/configuration.js";
 import type { NodeStatus } from "../../../../src/core/cib/status.js";
-import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/resources/planner/scheduler-job.js";
 import { SchedulerWorker } from "../../../../src/daemon/scheduler/scheduler-worker.js";
 
 const NODES = ["lb1", "lb2", "lb3"];

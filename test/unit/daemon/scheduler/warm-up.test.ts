@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runSchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob } from "../../../../src/core/resources/planner/scheduler-job.js";
 import { WARM_UP_JOBS } from "../../../../src/daemon/scheduler/warm-up.js";
 
 test("the warm-up jobs are a failover, a move away from a crashed proxy, and a migration", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { SurveyedBackend } from "../../../../src/core/survey/survey.js";
+import type { SurveyedBackend } from "../../../../src/core/health/survey/survey.js";
 import { findHaproxyDeadEnds, findNginxDeadEnds } from "../../../../src/daemon/survey/dead-ends.js";
 import { haproxyPorts, isInTcpMode, nginxPorts } from "../../../../src/daemon/survey/http-ports.js";
 import { listNginxServers } from "../../../../src/daemon/survey/nginx-configuration.js";

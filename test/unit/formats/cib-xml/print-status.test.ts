@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { privateAttributeName } from "../../../../src/core/cib/private-attributes.js";
 import type { NodeStatus } from "../../../../src/core/cib/status.js";
-import { nodeReports } from "../../../../src/core/scheduler/node-reports.js";
+import { nodeReports } from "../../../../src/core/resources/scheduler/node-reports.js";
 import { printSchedulerInput } from "../../../../src/formats/cib-xml/print-status.js";
 import { EMPTY_DOCUMENT, readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { CONFIGURATION, clusterState, member, NOW, record, VIP } from "../../status/cluster-states.js";

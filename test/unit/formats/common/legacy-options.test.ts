@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { fenceDevices } from "../../../../src/core/fencing/device.js";
+import { fenceDevices } from "../../../../src/core/resources/fencing/device.js";
 import { parseCibXml } from "../../../../src/formats/cib-xml/parser.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
 import { parseClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";

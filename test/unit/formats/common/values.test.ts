@@ -10,7 +10,7 @@ import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-ya
 import { withMembership } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
 import { parseWitnessYaml } from "../../../../src/formats/node-config/witness-yaml.js";
 import { parseSetup } from "../../../../src/formats/setups/options.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 import { readClusterYaml } from "../read-yaml.js";
 
 const context = { nodeIds: { lb1: 1, lb2: 2 } };

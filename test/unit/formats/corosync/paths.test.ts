@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { corosyncValues, parseCorosyncChange, printCorosyncConf } from "../../../../src/formats/corosync/paths.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 
 const MEMBERSHIP = membershipConfig("lb1 lb2:2", {
   autoTieBreaker: { kind: "nodes", nodes: ["lb2", "lb1"] },

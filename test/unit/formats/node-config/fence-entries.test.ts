@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FenceAgentReport } from "../../../../src/core/cib/health/fence-agents.js";
-import { fenceDevices } from "../../../../src/core/fencing/device.js";
+import { fenceDevices } from "../../../../src/core/resources/fencing/device.js";
 import type { ConfigurationResult } from "../../../../src/formats/common/configuration-result.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parsePassword } from "../../../../src/formats/common/token-file.js";

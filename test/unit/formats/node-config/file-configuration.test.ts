@@ -5,7 +5,7 @@ import type { Configuration, Values } from "../../../../src/core/cib/configurati
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { NO_REVISION } from "../../../../src/core/cib/revisions/history.js";
 import type { FileRecord } from "../../../../src/core/cib/revisions/revision.js";
-import { describeFileDrift } from "../../../../src/core/joining/file-drift.js";
+import { describeFileDrift } from "../../../../src/core/cluster/joining/file-drift.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";

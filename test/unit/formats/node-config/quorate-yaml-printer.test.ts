@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
 import { printQuorateYaml, withMembership } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 
 function read(text: string) {
   const parsed = parseQuorateYaml(text, "quorate.yaml");

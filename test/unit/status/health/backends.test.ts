@@ -13,7 +13,7 @@ import {
 } from "../../../../src/core/cib/health/backend-attributes.js";
 import { newServerChange } from "../../../../src/core/cib/health/node-faults.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { findPossibleDesigns } from "../../../../src/core/services/backend-advice.js";
+import { findPossibleDesigns } from "../../../../src/core/health/forecast/backend-advice.js";
 import { assessmentOf } from "../../../../src/status/health/assessment.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { backendRows, serverRows } from "../../../../src/status/overview/backend-rows.js";

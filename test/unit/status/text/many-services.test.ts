@@ -1,11 +1,14 @@
 /** With many services, the screens put the problems first, and state a repeated one once. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import {
+  DRAIN_DEADLINE_ATTRIBUTE,
+  HELD_CONNECTIONS_ATTRIBUTE,
+} from "../../../../src/core/addresses/handover/settings.js";
 import { primitivesOf } from "../../../../src/core/cib/configuration.js";
 import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
-import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../../src/core/cluster/joining/initial-configuration.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import { mapValues } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";

@@ -7,7 +7,7 @@ import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { voteCounts } from "../../../../src/status/cluster/membership.js";
 import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 import { clusterState, NOW } from "../cluster-states.js";
 
 function quorumState(

@@ -5,7 +5,7 @@ import { parseStatusArguments } from "../../../../src/cli/crm/status.js";
 import { type Configuration, primitivesOf } from "../../../../src/core/cib/configuration.js";
 import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../../src/core/cluster/joining/initial-configuration.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import { mapValues, pick } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";

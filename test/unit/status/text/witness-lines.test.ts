@@ -10,7 +10,7 @@ import { checkHealth } from "../../../../src/status/problems/summary.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
 import { qdeviceLines } from "../../../../src/status/text/witness-lines.js";
-import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { membershipConfig } from "../../core/cluster/quorum/membership-configs.js";
 import { clusterState, NOW } from "../cluster-states.js";
 
 const OPTIONS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;

@@ -3,7 +3,7 @@
  *
  * Never: a backend that may get clients is called unused, because that would hide its outage.
  */
-import type { UnusedKind } from "../../../../core/survey/survey.js";
+import type { UnusedKind } from "../../../../core/health/survey/survey.js";
 import type { ServerUnit } from "../server.js";
 import { listStatements, SECTIONS } from "./configuration.js";
 

@@ -1,16 +1,16 @@
-/** Reads and writes the node attributes of all drains, with one request each. See core/handover/reports.ts. */
+/** Reads and writes the node attributes of all drains, with one request each. See core/addresses/handover/reports.ts. */
 
 import { rmSync, writeFileSync } from "node:fs";
-import type { Values } from "../../../../core/cib/configuration.js";
-import { standbyDrainMs } from "../../../../core/cib/standby.js";
-import type { Observation } from "../../../../core/handover/drain.js";
+import type { Observation } from "../../../../core/addresses/handover/drain.js";
 import {
   FAILED_FLAG,
   FALLBACK_ATTRIBUTE,
   fallbackMessage,
   reportAttribute,
-} from "../../../../core/handover/reports.js";
-import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../core/handover/settings.js";
+} from "../../../../core/addresses/handover/reports.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../core/addresses/handover/settings.js";
+import type { Values } from "../../../../core/cib/configuration.js";
+import { standbyDrainMs } from "../../../../core/cib/standby.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../../../../core/model/names.js";

@@ -2,7 +2,7 @@
  * Visits the open connections of virtual addresses, including those that destination NAT passes on. Unlike the listings
  * in sockets.ts, a scan keeps no object for a socket, so it suits tens of thousands.
  */
-import type { Address, Connection } from "../../../../core/handover/state.js";
+import type { Address, Connection } from "../../../../core/addresses/handover/state.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { AF_INET, AF_INET6 } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";

@@ -9,7 +9,7 @@ import { spawn } from "node:child_process";
 import { closeSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { POLL_INTERVAL_MS } from "../../../../core/handover/drain.js";
+import { POLL_INTERVAL_MS } from "../../../../core/addresses/handover/drain.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { owned } from "../../../../linux/descriptor.js";

@@ -9,7 +9,7 @@
  */
 import { closeSync, fstatSync, ftruncateSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { HandoverState } from "../../../../core/handover/state.js";
+import type { HandoverState } from "../../../../core/addresses/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import type { ResourceId } from "../../../../core/model/names.js";

@@ -1,9 +1,9 @@
-/** Executes the effects of core/handover on this node's kernel, and keeps its state in a file. */
+/** Executes the effects of core/addresses/handover on this node's kernel, and keeps its state in a file. */
 
 import { writeFileSync } from "node:fs";
 import { hostname, uptime } from "node:os";
-import { handleFailure } from "../../../../core/handover/move.js";
-import type { Effect, Forward, HandoverState, Step } from "../../../../core/handover/state.js";
+import { handleFailure } from "../../../../core/addresses/handover/move.js";
+import type { Effect, Forward, HandoverState, Step } from "../../../../core/addresses/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { assertNever, unlessThrown } from "../../../../core/model/invariant.js";
 import type { NodeName } from "../../../../core/model/names.js";

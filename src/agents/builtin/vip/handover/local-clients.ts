@@ -4,7 +4,7 @@
  * come from a local address. A client that only listens would never notice.
  */
 import { BlockList, isIPv6 } from "node:net";
-import { type Connection, clientOf, type Forward } from "../../../../core/handover/state.js";
+import { type Connection, clientOf, type Forward } from "../../../../core/addresses/handover/state.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { type Network, readNetwork } from "../network.js";
 import { tickleClients } from "./tickles.js";

@@ -1,5 +1,5 @@
 /** The listings of sockets that a move needs. Resources that move together share them. */
-import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
+import type { Address, Connection, Listener } from "../../../../core/addresses/handover/state.js";
 import { append, sum } from "../../../../core/model/collections.js";
 import { AF_INET, AF_INET6, familyOf } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";

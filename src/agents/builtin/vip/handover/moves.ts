@@ -2,10 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { accept, type Move, offer, release } from "../../../../core/handover/move.js";
-import { busyPorts } from "../../../../core/handover/offer.js";
-import { fallbackMessage } from "../../../../core/handover/reports.js";
-import { type Address, type Forward, IDLE } from "../../../../core/handover/state.js";
+import { accept, type Move, offer, release } from "../../../../core/addresses/handover/move.js";
+import { busyPorts } from "../../../../core/addresses/handover/offer.js";
+import { fallbackMessage } from "../../../../core/addresses/handover/reports.js";
+import { type Address, type Forward, IDLE } from "../../../../core/addresses/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import type { AgentCall } from "../../agent.js";
 import { readWatchedAddresses } from "../addresses.js";

@@ -3,7 +3,7 @@
  * connections drain. A move without connections needs no process: this one removes its rules, unless it exits first.
  */
 import { existsSync } from "node:fs";
-import { POLL_INTERVAL_MS } from "../../../../core/handover/drain.js";
+import { POLL_INTERVAL_MS } from "../../../../core/addresses/handover/drain.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { type AgentCall, type Environment, waitUntil } from "../../agent.js";
@@ -17,7 +17,7 @@ const FIRST_CHECK_MS: Millis = 500;
 /** The pause between two waves of a large move grows with their size. */
 const PAUSE_PER_HANDOVER_MS: Millis = 200;
 const MAX_PAUSE_MS: Millis = 2000;
-/** Half of the time that the other side waits for a report (core/handover/drain.ts). */
+/** Half of the time that the other side waits for a report (core/addresses/handover/drain.ts). */
 const MAX_POSTPONEMENT_MS: Millis = 15_000;
 /** Limits the cost of a process that keeps crashing. */
 const MIN_RESTART_MS: Millis = 3000;

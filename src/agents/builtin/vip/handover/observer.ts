@@ -1,5 +1,5 @@
 /** Observes the kernel for one poll of all drains on this node. */
-import type { Observation } from "../../../../core/handover/drain.js";
+import type { Observation } from "../../../../core/addresses/handover/drain.js";
 import {
   type Address,
   addressOf,
@@ -8,7 +8,7 @@ import {
   type Forward,
   type HandoverState,
   type Hold,
-} from "../../../../core/handover/state.js";
+} from "../../../../core/addresses/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import { Network } from "../network.js";
 import { findUnforwarded } from "./local-clients.js";

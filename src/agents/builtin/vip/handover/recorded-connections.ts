@@ -6,8 +6,8 @@
  */
 import { rmSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { MAX_OFFERED_CONNECTIONS } from "../../../../core/handover/offer.js";
-import type { Address, Connection } from "../../../../core/handover/state.js";
+import { MAX_OFFERED_CONNECTIONS } from "../../../../core/addresses/handover/offer.js";
+import type { Address, Connection } from "../../../../core/addresses/handover/state.js";
 import { append, sum } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { errorSummary } from "../../../../core/model/invariant.js";

@@ -6,7 +6,7 @@
  * local programs the address is therefore remote, and it stays remote if any rule is lost.
  */
 
-import type { Address, Forward, Hold, Placement } from "../../../../core/handover/state.js";
+import type { Address, Forward, Hold, Placement } from "../../../../core/addresses/handover/state.js";
 import { at } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../../linux/inet.js";

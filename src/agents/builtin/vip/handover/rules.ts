@@ -16,7 +16,7 @@ import {
   type Forward,
   type Hold,
   type ListenerWait,
-} from "../../../../core/handover/state.js";
+} from "../../../../core/addresses/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import {
   addChain,

@@ -1,5 +1,5 @@
 /** Lists the TCP connections of virtual addresses, and resets connections. */
-import type { Address, Connection } from "../../../../core/handover/state.js";
+import type { Address, Connection } from "../../../../core/addresses/handover/state.js";
 import { hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS, type TranslatedConnection } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";

@@ -5,8 +5,8 @@
  * only to change it, and drops the decision if an action has run since it read the state.
  */
 import { rmSync } from "node:fs";
-import { NO_MEMORY, type Observation, type Poll, poll } from "../../../../core/handover/drain.js";
-import { IDLE, isDraining, isIdle } from "../../../../core/handover/state.js";
+import { NO_MEMORY, type Observation, type Poll, poll } from "../../../../core/addresses/handover/drain.js";
+import { IDLE, isDraining, isIdle } from "../../../../core/addresses/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import type { ResourceId } from "../../../../core/model/names.js";

@@ -1,6 +1,6 @@
 /** Resets the clients of another node's connections (linux/tickle.ts), at a pace that delays no other work. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Address, Connection } from "../../../../core/handover/state.js";
+import type { Address, Connection } from "../../../../core/addresses/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { AF_INET, AF_INET6 } from "../../../../linux/inet.js";

@@ -14,7 +14,7 @@ import {
   type Section,
 } from "../../../../agents/builtin/servers/haproxy/sections.js";
 import { parseListener } from "../../../../agents/builtin/servers/ports.js";
-import { TOUCHES_ALL, type Touch } from "../../../../core/canary/touched-gaps.js";
+import { TOUCHES_ALL, type Touch } from "../../../../core/health/canary/touched-gaps.js";
 
 const SERVER = /^(default-)?server/;
 

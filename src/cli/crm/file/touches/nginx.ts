@@ -1,6 +1,6 @@
 /** Finds the ports, sites and paths whose directives or upstreams differ between two versions of a file of nginx. */
 import { parseListener } from "../../../../agents/builtin/servers/ports.js";
-import { TOUCHES_ALL, type Touch } from "../../../../core/canary/touched-gaps.js";
+import { TOUCHES_ALL, type Touch } from "../../../../core/health/canary/touched-gaps.js";
 import { type Directive, parseDirectives } from "../../../../formats/nginx/parser.js";
 
 /** A directive, and the blocks around it from the outermost on. */

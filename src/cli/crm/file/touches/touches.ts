@@ -3,10 +3,10 @@
  * report, and the test itself covers everything. Any doubt counts as a touch.
  */
 import { isIP } from "node:net";
-import { TOUCHES_ALL, type Touch } from "../../../../core/canary/touched-gaps.js";
 import { primitivesOf } from "../../../../core/cib/configuration.js";
 import { linkTarget } from "../../../../core/cib/files/links.js";
 import { type FileData, type FileUpdate, findFile, NO_FILES } from "../../../../core/cib/files/managed-files.js";
+import { TOUCHES_ALL, type Touch } from "../../../../core/health/canary/touched-gaps.js";
 import { deepEqual } from "../../../../core/model/deep-equal.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { Session } from "../../../operations/session.js";

@@ -9,7 +9,7 @@ import { inputWithSecrets } from "../../../../core/client/scheduler-input.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HeldItem, Holdings, HoldingsQuery, Leftovers } from "../../../../core/protocol/holdings.js";
-import { currentView } from "../../../../core/scheduler/current.js";
+import { currentView } from "../../../../core/resources/scheduler/current.js";
 import type { Session } from "../../../operations/session.js";
 import { query, refusal } from "../hosts.js";
 import { completeAll, idsIn, runningNodes, type Steps } from "../steps.js";

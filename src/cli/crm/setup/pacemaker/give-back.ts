@@ -6,7 +6,7 @@ import { nodeIdsByName } from "../../../../core/cib/membership/membership-config
 import { changeUnconditionalSets } from "../../../../core/cib/options/changes.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { ticketAttributes } from "../../../../core/cib/tickets.js";
-import { initialConfiguration } from "../../../../core/joining/initial-configuration.js";
+import { initialConfiguration } from "../../../../core/cluster/joining/initial-configuration.js";
 import { errorMessage } from "../../../../core/model/invariant.js";
 import { primitiveId, sortedKeys } from "../../../../core/model/names.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";

@@ -22,7 +22,7 @@ import {
   stateAttributes,
 } from "../../../../../src/agents/builtin/servers/server-attributes.js";
 import type { ServerOverrides } from "../../../../../src/core/cib/health/server-states.js";
-import { backendCommand } from "../../../../../src/core/services/backend-command.js";
+import { backendCommand } from "../../../../../src/core/health/forecast/backend-command.js";
 import { agentCall } from "../agent-call.js";
 
 const OVERRIDES: ServerOverrides = new Map([

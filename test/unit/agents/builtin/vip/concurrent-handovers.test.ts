@@ -12,7 +12,7 @@ import { runNft } from "../../../../../src/agents/builtin/vip/handover/nft.js";
 import { NodeDrains } from "../../../../../src/agents/builtin/vip/handover/node-drains.js";
 import { DrainSupervisor } from "../../../../../src/agents/builtin/vip/handover/supervisor.js";
 import { VipAgent } from "../../../../../src/agents/builtin/vip/vip-agent.js";
-import { type HandoverState, IDLE } from "../../../../../src/core/handover/state.js";
+import { type HandoverState, IDLE } from "../../../../../src/core/addresses/handover/state.js";
 import { processStartTime } from "../../../../../src/linux/process-start-time.js";
 import { temporaryDirectory } from "../../../daemon/temporary-directory.js";
 import { agentCall } from "../agent-call.js";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSettings, type VipSettings } from "../../../../../src/agents/builtin/vip/settings.js";
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../../../src/core/addresses/handover/settings.js";
 import type { Values } from "../../../../../src/core/cib/configuration.js";
-import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../../../src/core/handover/settings.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { agentCall } from "../agent-call.js";
 

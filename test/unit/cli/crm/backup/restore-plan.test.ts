@@ -4,8 +4,8 @@ import { matchNodes, parseNodeMap, planRestore } from "../../../../../src/cli/cr
 import { type MembershipConfig, nodeIdsByName } from "../../../../../src/core/cib/membership/membership-config.js";
 import { readQuorumOptions } from "../../../../../src/core/cib/options/quorum-options.js";
 import { NO_REVISION } from "../../../../../src/core/cib/revisions/history.js";
-import { fenceDevices } from "../../../../../src/core/fencing/device.js";
-import { applyMembershipEdits } from "../../../../../src/core/quorum/membership-edits.js";
+import { applyMembershipEdits } from "../../../../../src/core/cluster/quorum/membership-edits.js";
+import { fenceDevices } from "../../../../../src/core/resources/fencing/device.js";
 import { parseCrmText, printCrmText } from "../../../../../src/formats/crm/parser.js";
 
 const CONFIGURATION = `

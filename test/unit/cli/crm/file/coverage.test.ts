@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printCoverage } from "../../../../../src/cli/crm/file/coverage.js";
 import { touchesInText } from "../../../../../src/cli/crm/file/touches/touches.js";
-import type { PortCheck } from "../../../../../src/core/canary/plan.js";
 import type { PortCoverage } from "../../../../../src/core/cib/files/canary-report.js";
+import type { PortCheck } from "../../../../../src/core/health/canary/plan.js";
 import { CONFIGURATION } from "../../../status/cluster-states.js";
 
 const PORT = { address: "198.18.0.100", isBoundToAddress: false, handshakes: 0, checks: ["api"] };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeMembershipChanges } from "../../../../../src/core/cib/membership/membership-changes.js";
-import { membershipConfig } from "../../quorum/membership-configs.js";
+import { membershipConfig } from "../../cluster/quorum/membership-configs.js";
 
 test("changes to nodes, votes, addresses and options are listed", () => {
   const before = membershipConfig("a b c", { expectedVotes: 5 });

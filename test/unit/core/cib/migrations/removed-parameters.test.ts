@@ -4,7 +4,7 @@ import { productionCore } from "../../../../../sim/node-core.js";
 import { checkAgainstAgents, lookUpAgents } from "../../../../../src/agents/agent-checks.js";
 import type { Configuration } from "../../../../../src/core/cib/configuration.js";
 import { withoutRemovedParameters } from "../../../../../src/core/cib/migrations/removed-parameters.js";
-import { describeFileDrift } from "../../../../../src/core/joining/file-drift.js";
+import { describeFileDrift } from "../../../../../src/core/cluster/joining/file-drift.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 import { openFrozenState } from "../../../../compatibility/frozen-cluster.js";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
 import { World } from "../../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
-import { memberNames } from "../../../../../src/core/membership/view.js";
+import { memberNames } from "../../../../../src/core/cluster/membership/view.js";
 import { openFrozenState, readFrozen } from "../../../../compatibility/frozen-cluster.js";
 import { RELEASES } from "../../../../compatibility/releases.js";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { totalFailCount } from "../../../../../src/core/cib/operations/failure-attributes.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
-import { failCountAttributes } from "../../../../../src/core/transition/clear-history.js";
+import { failCountAttributes } from "../../../../../src/core/resources/transition/clear-history.js";
 
 const ATTRIBUTES = {
   "fail-count-vip#monitor_10000": "2",

@@ -4,7 +4,7 @@ import { planTrials } from "../../../../../src/core/change/trials.js";
 import { configuredOptions, withTimeoutFrom } from "../../../../../src/core/cib/operations/configured-operations.js";
 import { describeTimeouts, hasConfiguredTimeout } from "../../../../../src/core/cib/operations/unit-timeouts.js";
 import { inputWithSecrets } from "../../../../../src/core/client/scheduler-input.js";
-import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
+import { runScheduler } from "../../../../../src/core/resources/scheduler/pipeline.js";
 import { NOW } from "../../../status/cluster-states.js";
 import { stateOf } from "../../change/watch-states.js";
 

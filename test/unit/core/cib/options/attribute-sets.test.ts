@@ -27,7 +27,7 @@ import {
   secretNames,
   withSecretValues,
 } from "../../../../../src/core/cib/secrets/secret-values.js";
-import { fenceDevices } from "../../../../../src/core/fencing/device.js";
+import { fenceDevices } from "../../../../../src/core/resources/fencing/device.js";
 
 const RULE: Rule = {
   kind: "rule",

@@ -10,7 +10,7 @@ import {
   quorumValues,
   readQuorumOptions,
 } from "../../../../../src/core/cib/options/quorum-options.js";
-import { membershipConfig } from "../../quorum/membership-configs.js";
+import { membershipConfig } from "../../cluster/quorum/membership-configs.js";
 
 const { nodes } = membershipConfig("a b c d");
 const parse = (values: Record<string, string>) => readQuorumOptions(values, nodes);

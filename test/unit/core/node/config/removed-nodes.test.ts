@@ -12,7 +12,7 @@ import { withPairQuorum } from "../../../../../src/cli/operations/pair-quorum.js
 import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../../src/core/cib/membership/membership-config.js";
 import { versionKey } from "../../../../../src/core/cib/revisions/revision.js";
 import { unmergedVersions } from "../../../../../src/core/cib/revisions/unmerged-revisions.js";
-import { memberNames } from "../../../../../src/core/membership/view.js";
+import { memberNames } from "../../../../../src/core/cluster/membership/view.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { findProblems } from "../../../../../src/status/problems/group.js";

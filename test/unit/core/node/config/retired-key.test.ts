@@ -8,7 +8,7 @@ import { membershipConfig } from "../../../../../sim/world/options.js";
 import { World } from "../../../../../sim/world/world.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
-import { memberNames } from "../../../../../src/core/membership/view.js";
+import { memberNames } from "../../../../../src/core/cluster/membership/view.js";
 import type { SealedAnnouncement } from "../../../../../src/core/protocol/announcement.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 

@@ -11,11 +11,11 @@ import { renderStatus } from "../../../../../src/cli/operations/render-status.js
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { hasJoined } from "../../../../../src/core/client/join-progress.js";
-import { memberNames } from "../../../../../src/core/membership/view.js";
+import { memberNames } from "../../../../../src/core/cluster/membership/view.js";
+import type { MembershipEdit } from "../../../../../src/core/cluster/quorum/membership-edits.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
 import { mismatchReports } from "../../../../../src/core/node/peers/mismatches.js";
 import type { Announcement } from "../../../../../src/core/protocol/announcement.js";
-import type { MembershipEdit } from "../../../../../src/core/quorum/membership-edits.js";
 import { DEFAULT_DISPLAY } from "../../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { findProblems } from "../../../../../src/status/problems/group.js";

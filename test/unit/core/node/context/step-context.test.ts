@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
-import type { MembershipState } from "../../../../../src/core/membership/state.js";
+import type { MembershipState } from "../../../../../src/core/cluster/membership/state.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 
 const NOW = { mono: 0, wall: 0 };

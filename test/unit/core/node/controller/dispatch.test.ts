@@ -4,8 +4,8 @@ import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.j
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { NO_REVISION } from "../../../../../src/core/cib/revisions/history.js";
 import { createNode, nextDeadline, stepNode } from "../../../../../src/core/node/node.js";
-import { runSchedulerJob } from "../../../../../src/core/planner/scheduler-job.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
+import { runSchedulerJob } from "../../../../../src/core/resources/planner/scheduler-job.js";
 
 test("a large transition is dispatched over several steps, without waiting for results", () => {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;

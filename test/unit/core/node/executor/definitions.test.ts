@@ -9,7 +9,7 @@ import { operationKey } from "../../../../../src/core/cib/status.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { executeOperation, handleOperationFinished } from "../../../../../src/core/node/executor/operations.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
-import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
+import { computeDigest } from "../../../../../src/core/resources/scheduler/resolve/digest.js";
 
 const NOW = { mono: 0, wall: 0 };
 const MEMBERSHIP = { nodes: { lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withOtherUnits } from "../../../../../src/core/node/executor/other-units.js";
 import type { NodeState } from "../../../../../src/core/node/executor/state.js";
-import { planReadiness } from "../../../../../src/core/scheduler/readiness-plan.js";
+import { planReadiness } from "../../../../../src/core/resources/scheduler/readiness-plan.js";
 import { stateOf } from "../../change/watch-states.js";
 
 test("a monitor learns of all other units, and a stop of those that may run here", () => {
