@@ -38,6 +38,7 @@ import {
   unlessExcused,
   whyNodeIsSuspect,
 } from "./excuses.js";
+import type { SkipReason } from "./skip-reasons.js";
 
 const BLOCKED = "a resource is blocked";
 
@@ -102,7 +103,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
   const fencing = pendingActions.filter((action) => action.kind === "fence");
   // The cluster rightly waits for the administrator if it must fence or unfence a node, and nothing can.
-  const findObstacle = ({ action, node }: (typeof fencing)[number]) => {
+  const findObstacle = ({ action, node }: (typeof fencing)[number]): SkipReason | [] => {
     if (action === "on") return waitsForUnfencing(configuration) ? "nothing can unfence a node" : [];
     const reason = canBeFenced(world, state, node) ? undefined : whyNodeIsSuspect(world, self, node);
     return reason === undefined ? [] : `${reason}, and nothing can fence it`;
@@ -143,12 +144,12 @@ function canBeFenced<State>(world: World<State>, { revision, membership }: Clust
 }
 
 /** The primitives that the cluster may fail to place, each with the reason. */
-type HeldUp = ReadonlyMap<ResourceId, string>;
+type HeldUp = ReadonlyMap<ResourceId, SkipReason>;
 
 /** Returns the primitives that the manual tells the cluster to leave alone, and those that they hold up. */
 function heldUpResources<State>(world: World<State>, cluster: WrittenCluster): HeldUp {
   const isActive = (id: ResourceId) => world.holders(id).length > 0 || hasFailed(world, id);
-  const holding = (stuck: readonly ResourceId[], reason: string) =>
+  const holding = (stuck: readonly ResourceId[], reason: SkipReason) =>
     [...heldUpBy(cluster.configuration, stuck, isActive)].map((id) => [id, reason] as const);
   const blocked = blockedResources(world);
   // A blocked stop also holds the resources that a deleted order put after it (deletion/blocked-stop-converges.scn).

@@ -2,6 +2,7 @@
  * The facts that excuse a cluster from a check. They come from the machines, the links and the manual, because a product
  * that was asked for its excuses would have one for each of its bugs. A check that needs one calls `world.skip`.
  */
+
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { Machine } from "../world/machine.js";
@@ -13,12 +14,13 @@ import {
   reliesOnWatchdogs,
   writtenPrimitives,
 } from "./documented-rules.js";
+import type { SkipReason } from "./skip-reasons.js";
 
 /** Returns the problems that count: none if there is an excuse. Records the excuse only if it has hidden a problem. */
 export function unlessExcused<State>(
   world: World<State>,
   check: string,
-  excuse: string | undefined,
+  excuse: SkipReason | undefined,
   problems: readonly string[],
 ): readonly string[] {
   if (excuse === undefined) return problems;
@@ -46,8 +48,10 @@ export function haveMajority<State>({ membership }: World<State>, nodes: readonl
   return 2 * votes(nodes) > Math.max(votes(Object.keys(membership.nodes)), membership.quorum.expectedVotes ?? 0);
 }
 
+type Suspicion = "a node is down or cut off" | "an operation has failed on a node";
+
 /** Returns why the DC may want to fence the node, or undefined if nothing has happened that could justify it. */
-export function whyNodeIsSuspect<State>(world: World<State>, dc: NodeName, node: NodeName): string | undefined {
+export function whyNodeIsSuspect<State>(world: World<State>, dc: NodeName, node: NodeName): Suspicion | undefined {
   const peers = sideOf(world, node);
   if (!peers.includes(dc) || sideOf(world, dc).some((other) => !peers.includes(other)))
     return "a node is down or cut off";

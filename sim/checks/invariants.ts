@@ -62,6 +62,7 @@ import { hasUnmanagedResource, writtenPrimitives } from "./documented-rules.js";
 import { checkStartHasDevice } from "./enabled-devices.js";
 import { Exemptions } from "./exemptions.js";
 import { ForcedQuorum } from "./forced-quorum.js";
+import type { SkipReason } from "./skip-reasons.js";
 import { catchViolation, Violation } from "./violation.js";
 
 /**
@@ -78,7 +79,7 @@ const FORCED = "quorum was forced";
 export interface GroundTruth {
   now(): Millis;
   /** Notes that an exemption has hidden a violation. */
-  skip(check: string, reason: string): void;
+  skip(check: string, reason: SkipReason): void;
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
   /** Returns whether the resource is active, and not silenced by the lease gate. */
@@ -233,13 +234,13 @@ export class Invariants {
     return this.#isExcused("S1", this.#whySecondInstanceIsAllowed(resource, node, holder));
   }
 
-  #whySecondInstanceIsAllowed(resource: ResourceId, node: NodeName, holder: NodeName): string | undefined {
+  #whySecondInstanceIsAllowed(resource: ResourceId, node: NodeName, holder: NodeName): SkipReason | undefined {
     if (this.#exemptions.allowsSecondInstance(resource, node, holder)) return UNPROTECTED;
     return this.forcedQuorum.allowsSecondInstance(resource, node, holder) ? FORCED : undefined;
   }
 
   /** Call this only for something that would otherwise be a violation. */
-  #isExcused(invariant: string, excuse: string | undefined): boolean {
+  #isExcused(invariant: string, excuse: SkipReason | undefined): boolean {
     if (excuse !== undefined) this.truth.skip(invariant, excuse);
     return excuse !== undefined;
   }
@@ -666,7 +667,7 @@ export class Invariants {
     }
   }
 
-  #whyBothMayBeQuorate(a: NodeName, b: NodeName): string | undefined {
+  #whyBothMayBeQuorate(a: NodeName, b: NodeName): SkipReason | undefined {
     // A resumed DC counts the witness's votes for the rest of their lease, which is longer than that of an address.
     const keepsVotes = (node: NodeName) => {
       const belief = this.#beliefs.get(node);

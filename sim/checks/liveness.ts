@@ -11,6 +11,7 @@ import { dcStates } from "./convergence.js";
 import { isFencingEnabled, valuesOf } from "./documented-rules.js";
 import { MARK_PREFIX } from "./invariants.js";
 import { expectedServices, servicesDown } from "./recovery.js";
+import type { SkipReason } from "./skip-reasons.js";
 import { Violation } from "./violation.js";
 
 /** The time allowed for an eviction is this many token timeouts, plus a fixed time that depends on the fault. */
@@ -34,8 +35,8 @@ export function checkLiveness<State>(world: World<State>): undefined {
   const quorateView = () => dcStates(world).find(({ quorate }) => quorate)?.view;
   world.runFor(random.between(8000, 9000));
   const running = expectedServices(world).filter((service) => servicesDown(world, [service]).length === 0);
-  const requireServices = (whyNoEviction: string): undefined => {
-    world.skip("partial-failure", `no eviction is due, because ${whyNoEviction}`);
+  const requireServices = (reason: SkipReason): undefined => {
+    world.skip("partial-failure", reason);
     for (const end = world.now + OBSERVATION_MS; world.now < end; world.runFor(tokenMs / 10)) {
       const down = servicesDown(world, running);
       check(down.length === 0, `down: ${down.join(" ")}`);
@@ -50,14 +51,14 @@ export function checkLiveness<State>(world: World<State>): undefined {
     world.runFor(PROBE_MS);
     // Nothing is probed while every resource waits for unfencing. A readiness test that hangs evicts no node.
     if (!world.machine(victim).daemon?.components.executor.holds("operation"))
-      return requireServices("the hung executor has no operation");
+      return requireServices("no eviction is due, because the hung executor has no operation");
   }
   // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
   const { configuration } = world.invariants;
   const mayActAlone =
     world.membership.quorum.witness || valuesOf(configuration.properties)["no-quorum-policy"] === "ignore";
   if (fault.kind === "hang" && mayActAlone && !isFencingEnabled(configuration))
-    return requireServices("nothing would stop the node");
+    return requireServices("no eviction is due, because nothing would stop the node");
   const deadline =
     faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
   const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));

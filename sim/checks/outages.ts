@@ -1,4 +1,5 @@
 /** The outages of a world, and whether its cluster can know of them. Both come from the machines and the links. */
+
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ResourceId } from "../../src/core/model/names.js";
@@ -6,6 +7,7 @@ import type { World } from "../world/world.js";
 import { servingNodes } from "./client-service.js";
 import { hasUnmanagedResource, primitivesBelow, writtenPrimitives } from "./documented-rules.js";
 import { hasFailed, haveMajority, isWorking, sideOf } from "./excuses.js";
+import type { SkipReason } from "./skip-reasons.js";
 
 /** These serve the cluster, and not its clients. */
 const HELPERS = ["check", "notify", "ping"].map((type) => `ocf:quorate:${type}`);
@@ -66,7 +68,7 @@ export class Outages<State> {
   }
 
   /** Returns why the cluster may fail to notice or report an outage now. A clean split and a lost node are no reasons. */
-  whyHidden(): string | undefined {
+  whyHidden(): SkipReason | undefined {
     const { world } = this;
     const { configuration } = world.invariants;
     const running = world.machines.filter(({ daemon }) => daemon);

@@ -100,6 +100,7 @@
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
  *   alerts                                    from now on, send the messages about the verdict, and judge them
+ *   receiver-cut NODE...                      their deliveries of those messages fail, until `check alerts`
  *   check no-alarm                            require that those messages have raised no alarm
  *   check alerts                              check convergence, and require a message that the faults are over
  *   check never-fenced                        require that no node was fenced
@@ -287,6 +288,8 @@ function runCheck<State>(scenario: Scenario<State>, text: string, parse: ParseCo
 const HANDLERS: Readonly<Record<string, Handler>> = {
   cluster: (scenario, args) => createCluster(scenario, args),
   alerts: (scenario) => scenario.startAlerts(),
+  "receiver-cut": ({ alerts, world }, { positional }) =>
+    forEachNode(positional, (node) => alerts.receiver.unreachableFrom.add(world.machine(node).name)),
   mismatches: ({ world }, { positional }) =>
     (world.reportOf(requireArgument(positional, 0))?.mismatches ?? []).map(
       ({ node, setting }) => `${node}: ${setting}`,

@@ -10,6 +10,7 @@ import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { FileContent } from "../../src/core/protocol/host-io.js";
 import { type GroundTruth, Invariants } from "../checks/invariants.js";
 import { OperationChecks } from "../checks/operations.js";
+import type { SkipReason } from "../checks/skip-reasons.js";
 import type { EventQueue } from "../event-queue.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
@@ -155,7 +156,7 @@ export class WorldState<State> {
    * Notes that a check does not apply, or excuses something. A scenario must record that, and the fuzzer counts it, so
    * `reason` must not depend on the seed.
    */
-  skip(check: string, reason: string): undefined {
+  skip(check: string, reason: SkipReason): undefined {
     this.environment.skippedChecks.add(`${check}: ${reason}`);
   }
 
