@@ -6,19 +6,8 @@ import { SKIP_REASONS, type SkipReason } from "../../../../sim/checks/skip-reaso
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 
-/** These still lack a scenario. Do not add to them. */
-const UNRECORDED: readonly SkipReason[] = [
-  "a lost node may return during a wait",
-  "a machine was paused",
-  "a migration is stuck",
-  "a node is down or cut off",
-  "a node was fenced",
-  "a resource waits for a fence device",
-  "an operation has failed on a node",
-  "no single node has the instances to promote",
-  "nothing shows where clients arrive",
-  "the paused node was fenced",
-];
+/** This one still lacks a scenario. Do not add to the list. */
+const UNRECORDED: readonly SkipReason[] = ["nothing shows where clients arrive"];
 
 test("a scenario records each reason for which a check may be skipped", () => {
   const lines = globSync("**/*.scn", { cwd: FOLDER }).flatMap((file) => [
