@@ -71,7 +71,7 @@ function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): r
 }
 
 function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | undefined): XmlElement {
-  const id = nodeId === undefined ? name : "0";
+  const id = nodeId === undefined ? name : String(nodeId);
   const setId = makeXmlId("nodes", name);
   return element("node", { id, uname: name, type: node.type }, [
     ...printSets("instance_attributes", setId, node.attributes),
