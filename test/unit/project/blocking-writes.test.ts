@@ -39,6 +39,7 @@ const IN_MEMORY = [
   "daemon/executor/tool-process.ts",
   "daemon/scheduler/scheduler-input-archive.ts",
   "daemon/system/reboot.ts",
+  "daemon/system/run-marker.ts",
   "daemon/system/watchdog-device.ts",
   "daemon/workers/privileges.ts",
   "linux/memory-file.ts",
