@@ -133,7 +133,8 @@ function observeRedundancy({ verdict }: Overview, services: readonly NamedServic
   return services.flatMap(({ name, assessed }) => {
     const loss = worstLoss(essentialServices(assessed).flatMap(({ losses }) => losses));
     if (loss?.outcome !== "fails" && loss?.outcome !== "impaired") return [];
-    const title = `${name} would ${isFatalLoss(loss) ? "not survive" : "survive only in part"} the loss of ${loss.node}`;
+    const outcome = isFatalLoss(loss) ? `not survive losing ${loss.node}` : `survive losing ${loss.node} only in part`;
+    const title = services.length > 1 ? `${name} would ${outcome}` : line;
     const problem = observed("redundancy", `redundancy; ${name}`, isFatalLoss(loss) ? "defect" : "risk", title);
     return { ...problem, line, isPlanned: work.restrictsFailover };
   });
