@@ -196,12 +196,14 @@ function describeEnds({ ended, raised, lasting, held }: News, { services }: Obse
   const isReplaced = ({ service }: Item) =>
     service !== undefined && [...raised, ...lasting, ...held].some((each) => each.service === service);
   const isUp = ({ service }: Item) => services.some((each) => each.name === service && each.isUp);
-  const over = ended.filter((each) => !isReplaced(each));
+  // A problem whose effect has only become milder is not resolved.
+  const milder = new Map(lasting.map(({ id, title }) => [id, `less severe now: ${title}`]));
+  const over = ended.filter((each) => !isReplaced(each) && !milder.has(each.id));
   const recovered = new Set(over.filter(isUp).map(({ service }) => service));
   const others = (over.length > 0 ? over : ended).filter(({ service }) => !recovered.has(service));
   return [
     ...[...recovered].map((service) => ({ title: `${service} is up again`, service })),
-    ...distinct(others).map(({ title, group }) => ({ title, group })),
+    ...distinct(others).map(({ id, title, group }) => ({ title: milder.get(id) ?? title, group })),
   ];
 }
 

@@ -257,9 +257,20 @@ test("a worse effect is an alarm, and a milder one is not", () => {
   assert.doesNotMatch(watcher.messages.at(-1)?.event.message.text ?? "", /Resolved/);
   assert.deepEqual(
     watcher.observe(60, () => [mild]),
-    ["10 resolved: lb2 cannot take over"],
+    ["10 resolved: less severe now: lb2 has a warning"],
   );
   assert.deepEqual(watcher.observe(60, healthy), ["10 ok: all is well again"]);
+});
+
+test("a port that is still blocked is not called resolved with the others", () => {
+  const watcher = new Watcher();
+  const port = (number: number, effect: ObservedProblem["effect"]) => ({ ...warning(`port ${number}`), effect });
+  watcher.observe(60, () => [port(81, "defect"), port(80, "defect")]);
+  assert.deepEqual(
+    watcher.observe(60, () => [port(81, "risk")]),
+    ["10 resolved: port 80"],
+  );
+  assert.doesNotMatch(watcher.messages.at(-1)?.event.message.text ?? "", /port 81/);
 });
 
 test("a problem for which another one stands is neither reported nor ended", () => {
