@@ -87,5 +87,5 @@ export function entriesIn(
 ): readonly JournalEntry[] {
   const isInSpan = ({ id: { view, number } }: JournalEntry) =>
     spans.some((span) => span.first <= number && number <= span.last && sameViewId(span.view, view));
-  return entries.values().filter(isInSpan).take(count).toArray();
+  return entries.filter(isInSpan).slice(0, count);
 }
