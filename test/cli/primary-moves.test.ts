@@ -1,3 +1,4 @@
+// Tags: full
 /** A move of a promotable clone is a move of its primary, and a clone that runs everywhere cannot move. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Managing all files of a proxy. Commands read lb1's files from a real directory, and the nodes have simulated disks. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
