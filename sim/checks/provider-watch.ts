@@ -115,7 +115,11 @@ export class ProviderWatch<State> {
       const seesServer = server === undefined || dc.view?.members.some(({ node }) => node === server);
       if (!dc.quorate || !seesServer) return [];
       const view = currentView(inputWithoutSecrets(dc, world.machine(dc.self).wall));
-      return assessServices(dc, view, { maxSize: 0 }).find(({ id }) => id === this.service)?.state ?? [];
+      const services = assessServices(dc, view, { maxSize: 0 });
+      // Each address is a service. `server` needs all of them, so an outage of the second must show in its own state.
+      const others = services.filter(({ id }) => id !== this.service && this.#resources.includes(id));
+      const isAdmitted = server === undefined && others.some(({ state }) => state !== "up");
+      return isAdmitted ? [] : (services.find(({ id }) => id === this.service)?.state ?? []);
     });
     return states.find((state) => state === (server === undefined ? "up" : "down"));
   }
