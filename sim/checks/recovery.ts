@@ -182,6 +182,12 @@ export function expectedServices<State>(world: World<State>): readonly Service[]
     const waiting = waitsForUnfencing(configuration)
       ? all.map(({ id }) => id)
       : waitingForDevice({ configuration, membership });
+    // Such a resource cannot stop either, and a stop by signal cannot be withdrawn (skips/only-node-waits-to-stop.scn).
+    const blocksStopOf = (node: string) => waiting.some((id) => world.holders(id).includes(node));
+    if (world.machines.every(({ name, daemon }) => daemon?.shutdownRequested && blocksStopOf(name))) {
+      world.skip("services run", "every node waits to stop");
+      return [];
+    }
     const isActive = (id: ResourceId) => world.holders(id).length > 0;
     const withoutResult = needingResultOf(
       configuration,

@@ -25,6 +25,7 @@ export const SKIP_REASONS = [
   "a resource waits for a fence device",
   "a service cannot start",
   "all wait for a fence device",
+  "every node waits to stop",
   "an instance has no promotion score yet",
   "an operation has failed on a node",
   "an operation has failed on a node, and nothing can fence it",

@@ -9,6 +9,8 @@ export class Failures {
   readonly #failed = new Map<ResourceId, Set<string>>();
   /** The resources that have begun to migrate from this machine, and have not stopped here since. */
   readonly #departing = new Set<ResourceId>();
+  /** The resources whose last operation was a reload. */
+  readonly #reloaded = new Set<ResourceId>();
 
   /** Returns the resources that have a failure. */
   get resources(): readonly ResourceId[] {
@@ -33,10 +35,13 @@ export class Failures {
     if (operation === "migrate_to") this.#departing.add(resource);
   }
 
-  /** A probe ends a failure, because it follows a cleanup or a restart of the daemon. */
+  /** A probe ends a failure, because it follows a cleanup or a restart of the daemon. The monitor after a reload does not. */
   succeeded({ resource, operation, interval }: OperationSpec): void {
+    const followsReload = this.#reloaded.delete(resource);
+    if (operation.startsWith("reload")) this.#reloaded.add(resource);
     if (operation === "stop") this.#departing.delete(resource);
-    if (operation === "stop" || (operation === "monitor" && interval === 0)) this.#failed.delete(resource);
+    if (operation === "stop" || (operation === "monitor" && interval === 0 && !followsReload))
+      this.#failed.delete(resource);
   }
 
   powerCut(): void {
