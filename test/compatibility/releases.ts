@@ -18,7 +18,8 @@ const FIFTH_RELEASE: Release = { commit: "89eec79fe", version: "0.4.0" };
 export const SIXTH_RELEASE: Release = { commit: "935b24243", version: "0.5.0" };
 const SEVENTH_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
 const EIGHTH_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
+const NINTH_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "bc549a14e", version: "0.9.0" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -30,6 +31,7 @@ export const RELEASES: readonly Release[] = [
   SIXTH_RELEASE,
   SEVENTH_RELEASE,
   EIGHTH_RELEASE,
+  NINTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
