@@ -6,6 +6,7 @@
 #   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled
 #   debian-image.sh services    the same as systemd, plus logrotate, and nginx, Apache, keepalived and PostgreSQL, which are
 #                               not enabled. The packages of the three proxies are in apt's cache
+#   debian-image.sh storage     the same as systemd, plus Debian's resource agents, and PostgreSQL, which is not enabled
 #   debian-image.sh certbot     the same as systemd, plus certbot, and nginx, which is not enabled
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
@@ -36,8 +37,16 @@ case "$*" in
     base=$("$0" systemd)
     suite=${base##*/}
     packages=auditd,cpio,drbd-utils,e2fsprogs,fence-agents-sbd,fence-agents-scsi,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
-    packages+=,linux-image-amd64,open-iscsi,psmisc,python3-minimal,resource-agents,sbd,sg3-utils,tcpdump,udev,xz-utils
-    disabled_units=(audit-rules auditd iscsid open-iscsi)
+    packages+=,linux-image-amd64,lvm2,nfs-kernel-server,open-iscsi,postgresql,psmisc,python3-minimal,resource-agents,sbd,sg3-utils
+    packages+=,tcpdump,udev,xz-utils
+    disabled_units=(audit-rules auditd blk-availability dm-event iscsid lvm2-lvmpolld lvm2-monitor nfs-blkmap nfs-server open-iscsi)
+    disabled_units+=(postgresql)
+    ;;
+  storage)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=e2fsprogs,postgresql,psmisc,resource-agents
+    disabled_units=(postgresql)
     ;;
   pacemaker)
     base=$("$0" systemd)
@@ -100,7 +109,7 @@ case "$*" in
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|storage|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
