@@ -19,7 +19,7 @@ import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { ImportNote } from "../common/import-notes.js";
 import { ImportSources } from "../common/source-comments.js";
-import { startOrder } from "../setups/objects.js";
+import { startOrder } from "../setups/parts.js";
 import { allOf, nodeCondition, ruleConstraint } from "./rules.js";
 import type { Statement } from "./statements.js";
 

@@ -30,7 +30,8 @@ import { SourceMap } from "../common/source-map.js";
 import type { TokenFile } from "../common/token-file.js";
 import { readMapping, readYaml } from "../common/yaml-item.js";
 import { applySetup, SetupConflict } from "../setups/configuration.js";
-import { parseSetup, SETUP_OPTIONS, type Setup, SetupOptionError, type SetupValues } from "../setups/options.js";
+import { SETUP_OPTIONS, SetupOptionError, type SetupValues } from "../setups/option-values.js";
+import { parseSetup, type Setup } from "../setups/options.js";
 import { readFenceEntries } from "./fence-entries.js";
 import { checkSettings } from "./quorate-yaml.js";
 
@@ -88,7 +89,7 @@ export function parseFileConfiguration(text: string, file: string, given: Config
       if (names.has(setup.name))
         throw new SetupOptionError("name", `${quoted(setup.name)} is already in use: give each entry its own name`);
       names.add(setup.name);
-      checkPreferredNode(document, [...path, "prefer"], values?.prefer ?? [], Object.keys(context.nodeIds));
+      checkNodes(document, path, setup, Object.keys(context.nodeIds));
       const tokenFile = setup.provider?.tokenFile;
       if (tokenFile?.startsWith("/") === false) throw new SetupOptionError("token-file", "must be an absolute path");
       const plan = applySetup(configuration, setup);
@@ -128,7 +129,7 @@ function findDefaults(complete: Configuration, written: Configuration, setups: r
   const blank = mapResources(complete, (resource) => {
     if (resource.kind !== "primitive") return resource;
     // A set-up recognizes its parts by these. `strict` is declared even by default, because the declared rule depends on it.
-    const params = optionsOf(pick(effectiveValues(resource.params), "ip", "target", "strict"));
+    const params = optionsOf(pick(effectiveValues(resource.params), "ip", "target", "strict", "directory"));
     const meta = optionsOf(pick(effectiveValues(resource.meta), SETUP_META));
     return { ...resource, params, meta, operations: [] };
   });
@@ -138,16 +139,15 @@ function findDefaults(complete: Configuration, written: Configuration, setups: r
   return declarationKeys(complete).filter((key) => !declared.has(key));
 }
 
-function checkPreferredNode(
-  document: SettingsDocument,
-  path: KeyPath,
-  preferred: readonly string[],
-  nodes: readonly string[],
-): void {
+function checkNodes(document: SettingsDocument, path: KeyPath, setup: Setup, nodes: readonly string[]): void {
   // As in validation, no nodes mean that the cluster is not known.
   if (nodes.length === 0) return;
-  for (const node of preferred.filter((each) => !nodes.includes(each)))
-    document.report(path, `prefer names ${quoted(node)}, which is not in the list of nodes`, nearestName(node, nodes));
+  const named = { prefer: setup.prefer ? [setup.prefer] : [], nodes: setup.kind === "service" ? setup.nodes : [] };
+  for (const [option, names] of Object.entries(named))
+    for (const node of names.filter((each) => !nodes.includes(each))) {
+      const problem = `${option} names ${quoted(node)}, which is not in the list of nodes`;
+      document.report([...path, option], problem, nearestName(node, nodes));
+    }
 }
 
 function withInitialDefaults(configuration: Configuration): Configuration {

@@ -43,13 +43,15 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   const stored = findSetup(current, setup.name);
   if (stored) refuseCopies(stored);
   const existing = stored?.resources ?? [];
-  const { resources, constraints, ...parts } = buildObjects(stored ? withStoredUsers(setup, stored) : setup, stored);
+  const { resources, constraints, ...parts } = buildObjects(stored ? withStoredUsers(setup, stored) : setup, current);
   const wanted = resources.flatMap((resource) => [resource, ...descendantsOf(resource)]);
   refuseForeignResources(current, setup, existing, wanted);
   const preference = current.constraints.filter(({ id }) => id === preferenceId(setup.name));
   refuseForeignConstraints(current, [...constraints, ...preference], existing);
   const obsolete = existing.filter(({ id }) => !wanted.some((resource) => resource.id === id));
-  const base = withoutResources(current, obsolete, setup.prefer === undefined ? preference : []);
+  const optional = [...preference, ...(stored?.ties ?? [])];
+  const unwanted = optional.filter(({ id }) => !constraints.some((each) => each.id === id));
+  const base = withoutResources(current, obsolete, unwanted);
   const keepChanges = (constraint: Constraint) => {
     const old = base.constraints.find(({ id }) => id === constraint.id);
     return old?.kind === "location" && constraint.kind === "location"
@@ -144,9 +146,9 @@ function attributesOf(condition: Condition): string[] {
  * Throws SetupConflict if a primitive is marked as a part that the set-up does not have. A definition that was copied
  * with its meta-attributes would be taken for an obsolete part, and deleted.
  */
-function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSetup): void {
+function refuseCopies({ kind, name, resources, vips, checks, server, mounts, drbd }: StoredSetup): void {
   const firstVips = [4, 6].map((version) => vips.find((vip) => versionOf(vip) === version));
-  const parts = [...firstVips, ...checks, ...(kind === "address" ? [] : [server])];
+  const parts = [...firstVips, ...checks, ...mounts, drbd, ...(kind === "address" ? [] : [server])];
   const copy = resources.find((resource) => resource.kind === "primitive" && !parts.includes(resource));
   if (copy)
     throw new SetupConflict(

@@ -5,7 +5,7 @@
  * |-----------------|-----------------------------------------------------------------------------|
  * | All             | `NAME-vip`, `NAME-vip6`, and a clone of each of `NAME-check`, `NAME-check2` |
  * | `load-balancer` | `NAME-proxy` in the clone `NAME-proxies`                                    |
- * | `service`       | `NAME-unit`, after the addresses in the group `NAME`                        |
+ * | `service`       | `NAME-mount`, the addresses and `NAME-unit` in the group `NAME`; `NAME-drbd`|
  *
  * In a resource that exists, only what the options control is set. So an administrator's later changes, such as a
  * monitor interval or another id, survive another run.
@@ -15,9 +15,9 @@ import { isAnnouncedAddress, isProviderAddress } from "../../core/cib/agent-trai
 import {
   type AgentName,
   type Clone,
+  type Configuration,
   type Constraint,
   type Group,
-  type Options,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -28,16 +28,20 @@ import { checkMetaName } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
 import { CLIENT_PORTS, formatStatedPort } from "../../core/cib/health/client-ports.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
-import { changeOptions } from "../../core/cib/options/changes.js";
 import { SECRET_PLACEHOLDER } from "../../core/cib/secrets/secret-values.js";
 import { banCondition, checkRuleId } from "../../core/cib/setups/check-rules.js";
-import type { SetupOwner } from "../../core/cib/setups/setup-owner.js";
-import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups/setups.js";
+import {
+  addressesOf,
+  findSetup,
+  preferenceId,
+  type StoredSetup,
+  setupOf,
+  withSetupOwner,
+} from "../../core/cib/setups/setups.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { at } from "../../core/model/collections.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
-import { defined } from "../common/defined.js";
 import {
   type AddressFamily,
   CHECK_CRITERIA,
@@ -47,6 +51,8 @@ import {
   type Setup,
   type UnitSettings,
 } from "./options.js";
+import { buildClone, colocation, newPrimitive, type Owner, startOrder, withValues } from "./parts.js";
+import { buildDrbd, buildMounts, storageConstraints } from "./storage-objects.js";
 
 /** Exceeds the stickiness of the addresses, so that they return to the preferred node. */
 const PREFERENCE: Score = 1000;
@@ -64,11 +70,6 @@ export interface SetupObjects {
   readonly server: Primitive | undefined;
 }
 
-/** A set-up as far as it is needed to build a resource. `stored` is absent for a new one. */
-interface Owner extends SetupOwner {
-  readonly stored?: StoredSetup | undefined;
-}
-
 export function versionOf(vip: Primitive): 4 | 6 {
   return addressesOf(vip)[0]?.includes(":") ? 6 : 4;
 }
@@ -82,7 +83,9 @@ export function checkId(name: string, index: number): string {
   return `${name}-check${index === 0 ? "" : index + 1}`;
 }
 
-export function buildObjects(setup: Setup, stored: StoredSetup | undefined): SetupObjects {
+/** `current` has the set-up as it is stored, if it exists, and the resources that it needs. */
+export function buildObjects(setup: Setup, current: Configuration): SetupObjects {
+  const stored = findSetup(current, setup.name);
   const owner = { ...setup, stored };
   const vips = setup.families.map((family) => buildVip(owner, family, setup));
   const checks = buildChecks(owner, setup.checks);
@@ -94,8 +97,15 @@ export function buildObjects(setup: Setup, stored: StoredSetup | undefined): Set
   ];
   if (setup.kind === "service") {
     const server = buildUnit(owner, setup);
-    const group = buildGroup(owner, vips, server);
-    return { resources: [...clones, group], constraints: placeAt(group.id, []), vips, checks, server };
+    const group = buildGroup(owner, buildMounts(owner, setup.mounts), vips, server, setup.isAddressLast);
+    const drbd = setup.drbd === undefined ? undefined : buildDrbd(owner, setup.drbd);
+    return {
+      resources: [...clones, ...(drbd ? [drbd] : []), group],
+      constraints: [...storageConstraints(setup.name, setup, group.id, drbd?.id, current), ...placeAt(group.id, [])],
+      vips,
+      checks,
+      server,
+    };
   }
   const ids = vips.map(({ id }) => id);
   const proxy = setup.kind === "load-balancer" ? buildProxy(owner, setup, ids) : undefined;
@@ -114,7 +124,7 @@ export function buildObjects(setup: Setup, stored: StoredSetup | undefined): Set
 
 function buildVip(
   owner: Owner,
-  { version, addresses, prefix, nic }: AddressFamily,
+  { version, addresses, prefix, nic, drainTimeout }: AddressFamily,
   { ports, provider }: Setup,
 ): Primitive {
   // A unit stops before its address moves, which leaves no connections to hand over.
@@ -129,7 +139,8 @@ function buildVip(
   const ip = !deepEqual(addressesOf(base).toSorted(), addresses) && { ip: addresses.join(" ") };
   const own = ports?.filter(({ address }) => address === undefined || addresses.includes(address));
   const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatStatedPort).join(" ") || "none") });
-  const delivery = provider ? providerParameters(provider, base) : { cidr_netmask: prefix, nic };
+  const local = { cidr_netmask: prefix, nic, drain_timeout: drainTimeout };
+  const delivery = provider ? providerParameters(provider, base) : local;
   return { ...base, meta, params: withValues(base.params, { ...ip, ...delivery }) };
 }
 
@@ -229,24 +240,43 @@ function buildUnit(owner: Owner, { unit, mayRunTwice, unitCheck }: UnitSettings)
 }
 
 /**
- * Returns the group of a set-up's addresses and its systemd unit. The addresses come first. So the unit can bind them,
- * and in availability mode it does not start while the peer still answers for them. Members that an administrator has
- * added, such as a file system, keep their place.
+ * Returns the group of a service. By default the addresses precede the unit. So the unit can bind them, and in
+ * availability mode it does not start while the peer still answers for them. The members of an existing group keep their
+ * order, which an administrator may have changed, and a new part joins its neighbour.
  */
-function buildGroup(owner: Owner, vips: readonly Primitive[], unit: Primitive): Group {
+function buildGroup(
+  owner: Owner,
+  mounts: readonly Primitive[],
+  vips: readonly Primitive[],
+  unit: Primitive,
+  isAddressLast: boolean,
+): Group {
+  const parts = isAddressLast ? [...mounts, unit, ...vips] : [...mounts, ...vips, unit];
   const group = owner.stored?.resources.find((resource) => resource.kind === "group");
-  const others = (group?.members ?? []).flatMap((member) =>
-    member.id === unit.id ? unit : setupOf(member)?.name === owner.name ? [] : member,
-  );
-  const members = [...vips, ...others, ...(others.includes(unit) ? [] : [unit])];
-  return group ? { ...group, members } : withSetupOwner({ kind: "group", id: owner.name, meta: [], members }, owner);
+  if (!group) return withSetupOwner({ kind: "group", id: owner.name, meta: [], members: parts }, owner);
+  const moved = owner.stored && hasAddressLast(owner.stored) !== isAddressLast ? vips : [];
+  // An address of the other family takes the place of the one that it replaces.
+  const successorOf = (old: Primitive) =>
+    parts.find(({ id }) => id === old.id) ??
+    (addressesOf(old).length > 0 ? vips.filter((vip) => !group.members.some(({ id }) => id === vip.id)) : []);
+  const members = group.members
+    .flatMap((old) => (setupOf(old)?.name === owner.name ? successorOf(old) : old))
+    .filter((member) => !moved.includes(member));
+  for (const [index, part] of parts.entries()) {
+    if (members.includes(part)) continue;
+    const previous = parts[index - 1];
+    const next = parts.slice(index).find((each) => members.includes(each));
+    if (previous && part !== unit) members.splice(members.indexOf(previous) + 1, 0, part);
+    else members.splice(next ? members.indexOf(next) : members.length, 0, part);
+  }
+  return { ...group, members };
 }
 
-function buildClone(owner: Owner, id: string, child: Primitive): Clone & { child: Primitive } {
-  const clone = owner.stored?.resources.find(
-    (each): each is Clone => each.kind === "clone" && each.child.id === child.id,
-  );
-  return clone ? { ...clone, child } : withSetupOwner({ kind: "clone", id, meta: [], child }, owner);
+/** Returns whether all addresses of a service follow its unit in their group. */
+export function hasAddressLast({ resources, vips, server }: StoredSetup): boolean {
+  const members = resources.find((resource) => resource.kind === "group")?.members ?? [];
+  const position = server ? members.indexOf(server) : -1;
+  return position >= 0 && vips.length > 0 && vips.every((vip) => members.indexOf(vip) > position);
 }
 
 /**
@@ -256,10 +286,6 @@ function buildServer(owner: Owner, id: string, agent: AgentName, initial: Partia
   const old = owner.stored?.server;
   if (!old) return newPrimitive(owner, id, agent, initial);
   return old.agent.type === agent.type ? old : { ...old, agent, params: [] };
-}
-
-function newPrimitive(owner: Owner, id: string, agent: AgentName, initial: Partial<Primitive>): Primitive {
-  return withSetupOwner({ kind: "primitive", id, agent, params: [], meta: [], operations: [], ...initial }, owner);
 }
 
 function ownAgent(type: string): AgentName {
@@ -287,25 +313,4 @@ function checkConstraints(resource: string, { id: cloneId, child }: Clone): Cons
 
 function preference(name: string, resource: string, node: string): Constraint {
   return { kind: "location", id: preferenceId(name), resource, node, score: PREFERENCE };
-}
-
-function colocation(id: string, resource: string, primary: string): Constraint {
-  return { kind: "colocation", id, score: INFINITY, resource, with: primary };
-}
-
-/** Returns a constraint that starts `first` before `then`. A mandatory order also stops `then` before `first`. */
-export function startOrder(id: string, first: string, then: string, orderKind: "Mandatory" | "Optional") {
-  const symmetrical = orderKind === "Mandatory";
-  return { kind: "order", id, orderKind, first, firstAction: "start", then, thenAction: "start", symmetrical } as const;
-}
-
-/**
- * Returns the options with the changes applied. An undefined value removes the name. A value that does not change keeps
- * the rules that override it.
- */
-function withValues(options: Options, changes: Readonly<Record<string, string | undefined>>): Options {
-  const current = effectiveValues(options);
-  const changed = Object.entries(changes).filter(([name, value]) => current[name] !== value);
-  const remove = changed.flatMap(([name, value]) => (value === undefined ? name : []));
-  return changeOptions(options, { set: defined(Object.fromEntries(changed)) as Values, remove });
 }

@@ -10,35 +10,21 @@ import {
 import { type CheckOwner, parseCheck } from "../../core/cib/health/check-settings.js";
 import { CLIENT_PORTS_SYNTAX, type ClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import type { SetupKind } from "../../core/cib/setups/setup-owner.js";
-import { parseBoolean } from "../../core/model/boolean.js";
+import { parseDuration } from "../../core/model/duration.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { splitWords } from "./check-values.js";
 import { type CommandOption, splitCommandOption } from "./command-option.js";
-
-const COMMON_OPTIONS = [
-  "name",
-  "vip",
-  "port",
-  "nic",
-  "prefer",
-  "provider",
-  "endpoint",
-  "metadata-url",
-  "token-file",
-] as const;
-
-/** The options of each kind of set-up. */
-export const SETUP_OPTIONS = {
-  "load-balancer": [...COMMON_OPTIONS, "proxy", "config", "check", "expect"],
-  address: [...COMMON_OPTIONS, "check", "primary-check"],
-  service: [...COMMON_OPTIONS, "unit", "check", "may-run-twice"],
-} as const;
-
-export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
-
-/** Only `vip`, `port`, `expect`, `check` and `primary-check` may have several values. */
-export type SetupValues = Readonly<Partial<Record<SetupOption, readonly string[]>>>;
+import {
+  LIST_OPTIONS,
+  matching,
+  readFlag,
+  SETUP_OPTIONS,
+  type SetupOption,
+  SetupOptionError,
+  type SetupValues,
+} from "./option-values.js";
+import { parseStorage, type StorageSettings } from "./storage-options.js";
 
 const PROXIES = ["haproxy", "nginx", "lvs"] as const;
 
@@ -49,8 +35,10 @@ export interface ProxySettings {
   readonly expect?: string | undefined;
 }
 
-export interface UnitSettings {
+export interface UnitSettings extends StorageSettings {
   readonly unit: string;
+  /** The addresses start after the unit, and stop before it. */
+  readonly isAddressLast: boolean;
   readonly mayRunTwice: boolean;
   /** The check of the running unit, as parameters of ocf:quorate:check. */
   readonly unitCheck: Values | undefined;
@@ -89,6 +77,7 @@ export interface AddressFamily {
   readonly addresses: readonly string[];
   readonly prefix: string | undefined;
   readonly nic: string | undefined;
+  readonly drainTimeout: string | undefined;
 }
 
 /** An existing set-up. Its addresses and checks may have edits that `values` cannot express. */
@@ -99,16 +88,6 @@ export interface CurrentSetup extends Pick<Setup, "families" | "checks">, Pick<U
 }
 
 export const NEW_SETUP: CurrentSetup = { values: {}, families: [], checks: [], unitCheck: undefined, hasToken: false };
-
-/** The message continues a sentence that begins with the name of the option. */
-export class SetupOptionError extends Error {
-  constructor(
-    readonly option: SetupOption,
-    problem: string,
-  ) {
-    super(problem);
-  }
-}
 
 /** The name of a service is that of its unit. */
 export const DEFAULT_NAMES = { "load-balancer": "lb", address: "address" } as const;
@@ -122,8 +101,7 @@ export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SE
   for (const [option, { length }] of Object.entries(values) as [SetupOption, readonly string[]][]) {
     if (!SETUP_OPTIONS[kind].some((each) => each === option))
       throw new SetupOptionError(option, `is not an option of ${kind}: use ${SETUP_OPTIONS[kind].join(", ")}`);
-    if (length > 1 && !["vip", "port", "expect", "check", "primary-check"].includes(option))
-      throw new SetupOptionError(option, "takes only one value");
+    if (length > 1 && !LIST_OPTIONS.includes(option)) throw new SetupOptionError(option, "takes only one value");
   }
   const name = matching(
     values,
@@ -165,9 +143,16 @@ function changeFamilies(named: SetupValues, current: readonly AddressFamily[]): 
     /^[^\s/:]{1,15}$/,
     "is not an interface name: list the interfaces with 'ip -br link'",
   );
+  const [drainTimeout] = named["drain-timeout"] ?? [];
+  if (drainTimeout !== undefined && parseDuration(drainTimeout) === undefined)
+    throw new SetupOptionError("drain-timeout", `'${drainTimeout}' must be a duration, such as 60s`);
   return families.map((family) => {
     const old = current.find(({ version }) => version === family.version) ?? current[0];
-    return { ...family, nic: named.nic ? nic : old?.nic };
+    return {
+      ...family,
+      nic: named.nic ? nic : old?.nic,
+      drainTimeout: named["drain-timeout"] ? drainTimeout : old?.drainTimeout,
+    };
   });
 }
 
@@ -179,6 +164,8 @@ function changeProvider(named: SetupValues, current: CurrentSetup): ProviderSett
     if (option) throw new SetupOptionError(option, "needs the option provider: add that, or remove this one");
     return undefined;
   }
+  if (named["drain-timeout"]?.length)
+    throw new SetupOptionError("drain-timeout", "cannot be used with a provider, whose moves end all connections");
   const invalidDriver = providerProblem(driver);
   if (invalidDriver) throw new SetupOptionError("provider", `'${driver}' ${invalidDriver}`);
   const endpoint = checkedUrl(values, "endpoint");
@@ -241,12 +228,6 @@ export function isPrimaryCheck(params: Values): boolean {
   return params.passes_on === "one";
 }
 
-function matching(values: SetupValues, option: SetupOption, pattern: RegExp, problem: string): string | undefined {
-  const value = values[option]?.[0];
-  if (value !== undefined && !pattern.test(value)) throw new SetupOptionError(option, `'${value}' ${problem}`);
-  return value;
-}
-
 function parseProxy(values: SetupValues): ProxySettings {
   const proxy = PROXIES.find((each) => each === values.proxy?.[0]);
   if (!proxy) throw new SetupOptionError("proxy", "must be haproxy, nginx or lvs");
@@ -265,10 +246,16 @@ function parseProxy(values: SetupValues): ProxySettings {
 function parseUnit(values: SetupValues): Omit<UnitSettings, "unitCheck"> {
   const unit = matching(values, "unit", /^\w[\w.:@-]{0,240}$/, "is not a unit name: see 'systemctl list-unit-files'");
   if (unit === undefined) throw new SetupOptionError("unit", "is required: specify a systemd unit, such as nginx");
-  const [flag = "false"] = values["may-run-twice"] ?? [];
-  const mayRunTwice = parseBoolean(flag);
-  if (mayRunTwice === undefined) throw new SetupOptionError("may-run-twice", `'${flag}' must be true or false`);
-  return { unit: unit.replace(/\.service$/, ""), mayRunTwice };
+  const storage = parseStorage(values);
+  const mayRunTwice = readFlag(values, "may-run-twice");
+  if (mayRunTwice && (storage.mounts.length > 0 || storage.drbd !== undefined))
+    throw new SetupOptionError(
+      "may-run-twice",
+      "cannot be used with a disk, because two nodes that use it at once destroy its data: " +
+        "remove the option (--unset may-run-twice), and add a fence device",
+    );
+  const isAddressLast = readFlag(values, "address-last");
+  return { unit: unit.replace(/\.service$/, ""), isAddressLast, mayRunTwice, ...storage };
 }
 
 export function defaultName(kind: SetupKind, unit: string): string {
@@ -320,7 +307,7 @@ function splitCheckOption(option: SetupOption, text: string): CommandOption {
   return { target, words };
 }
 
-function parseFamilies(texts: readonly string[]): Omit<AddressFamily, "nic">[] {
+function parseFamilies(texts: readonly string[]): Omit<AddressFamily, "nic" | "drainTimeout">[] {
   const all = texts.flatMap((text) => text.split(",")).map(parseVip);
   if (all.length === 0) throw new SetupOptionError("vip", "is required: specify an unused address, such as 192.0.2.10");
   return ([4, 6] as const).flatMap((version) => {

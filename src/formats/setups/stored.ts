@@ -10,7 +10,8 @@ import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
 import { quoteIfNeeded } from "./check-values.js";
 import { formatCommandOption } from "./command-option.js";
-import { defaultCheckTiming, defaultStrict, versionOf } from "./objects.js";
+import { defaultCheckTiming, defaultStrict, hasAddressLast, versionOf } from "./objects.js";
+import { SETUP_OPTIONS, type SetupValues } from "./option-values.js";
 import {
   type AddressFamily,
   type CurrentSetup,
@@ -18,12 +19,12 @@ import {
   isPrimaryCheck,
   NEW_SETUP,
   parseSetup,
-  SETUP_OPTIONS,
   type Setup,
-  type SetupValues,
 } from "./options.js";
+import { formatMount, readMount } from "./storage-options.js";
 
-export function readSetup({ kind, name, vips, checks, server, preference }: StoredSetup): CurrentSetup {
+export function readSetup(stored: StoredSetup): CurrentSetup {
+  const { kind, name, vips, checks, server, preference } = stored;
   const families = vips.map(readFamily).sort((a, b) => a.version - b.version);
   const nodeChecks = checks.map(({ params }) => effectiveValues(params));
   const meta = effectiveValues(server?.meta);
@@ -34,6 +35,7 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
     vip: families.flatMap(({ addresses, prefix }) => addresses.map((each) => (prefix ? `${each}/${prefix}` : each))),
     port: readPorts(vips),
     nic: families[0]?.nic,
+    "drain-timeout": families[0]?.drainTimeout,
     prefer: preference?.node,
     provider,
     endpoint: endpoint || undefined,
@@ -42,6 +44,11 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
     config: effectiveValues(server?.params).conf,
     expect: meta[BACKEND_EXPECT]?.match(/[^\s,]+/g),
     unit: server?.agent.type,
+    mount: stored.mounts.map(readMount).map(formatMount),
+    drbd: effectiveValues(stored.drbd?.params).drbd_resource,
+    needs: stored.needs,
+    nodes: stored.nodes,
+    "address-last": hasAddressLast(stored) ? "true" : undefined,
     "may-run-twice": meta.requires === "quorum" ? "true" : undefined,
     check: [
       ...(unitCheck ? [formatCheck("resource", unitCheck, {})] : []),
@@ -67,8 +74,8 @@ function readPorts(vips: readonly Primitive[]): string[] {
 }
 
 function readFamily(vip: Primitive): AddressFamily {
-  const { cidr_netmask: prefix, nic } = effectiveValues(vip.params);
-  return { version: versionOf(vip), addresses: addressesOf(vip).toSorted(), prefix, nic };
+  const { cidr_netmask: prefix, nic, drain_timeout: drainTimeout } = effectiveValues(vip.params);
+  return { version: versionOf(vip), addresses: addressesOf(vip).toSorted(), prefix, nic, drainTimeout };
 }
 
 function formatNodeCheck(params: Values): string {

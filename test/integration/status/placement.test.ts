@@ -13,7 +13,8 @@ import { initialConfiguration } from "../../../src/core/cluster/joining/initial-
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { crmStatements } from "../../../src/formats/crm/printer.js";
 import { applySetup } from "../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../src/formats/setups/options.js";
 import { assessmentOf } from "../../../src/status/health/assessment.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 

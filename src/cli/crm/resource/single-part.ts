@@ -11,7 +11,7 @@ import { usageError } from "../../common/command-error.js";
 
 /**
  * Returns the id of the only part that fits, or `word` itself unless it names a set-up. The parts that pass `matches`
- * fit or, if none does, the addresses and the server. If several fit, throws a usage error with one command for each.
+ * fit or, if none does, all but the checks. If several fit, throws a usage error with one command for each.
  * `commandFor` returns the arguments of `crm` for a part.
  */
 export function requireSinglePart(
@@ -22,7 +22,9 @@ export function requireSinglePart(
 ): string {
   const setup = setupNamed(revision.configuration, word);
   if (!setup) return word;
-  const parts = [...setup.vips, ...(setup.server ? [setup.server] : []), ...setup.checks];
+  const parts = [...setup.vips, setup.server, ...setup.mounts, setup.drbd, ...setup.checks].flatMap(
+    (part) => part ?? [],
+  );
   const fitting = [parts.filter(matches), parts.filter((part) => !setup.checks.includes(part)), parts];
   const ids = fitting.find((each) => each.length > 0)?.map(({ id }) => id) ?? [word];
   if (ids.length === 1) return at(ids, 0);

@@ -38,6 +38,11 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
   };
 }
 
+const DRAIN_TIMEOUT: CommandOption = {
+  flags: "--drain-timeout <duration>",
+  summary: "How long connections may stay on the old node after a planned move (default: 300s).",
+};
+
 const ALLOW_MOVES: CommandOption = {
   flags: "--allow-moves",
   summary: "Let the new manager move resources, instead of adding settings that keep them where they are.",
@@ -57,13 +62,26 @@ export const SETUP: Commands = {
       summary:
         "Which servers of a backend are meant to be up: BACKEND=all (the default), BACKEND=one or BACKEND=optional.",
     },
+    DRAIN_TIMEOUT,
   ]),
   address: setupCommand("address", "Keep a virtual IP on a node where your own service works.", "address", [
     { flags: "--check <target...>", summary: "A health check that must pass, such as tcp://127.0.0.1:53." },
     { flags: "--primary-check <target...>", summary: "A check that passes on only one node by design." },
+    DRAIN_TIMEOUT,
   ]),
-  service: setupCommand("service", "Run a systemd unit on one node, with a virtual IP.", "the unit", [
+  service: setupCommand("service", "Run a systemd unit on one node, with a virtual IP and its disk.", "the unit", [
     { flags: "--unit <unit>", summary: "Installed, disabled and stopped on every node. Required." },
+    {
+      flags: "--mount <mount...>",
+      summary: "DEVICE:DIRECTORY, a file system to mount before the unit starts. Needs fencing.",
+    },
+    { flags: "--drbd <resource>", summary: "An existing DRBD resource, which is promoted before the mounts." },
+    { flags: "--needs <resource...>", summary: "A resource of your own that starts first, such as a volume group." },
+    { flags: "--nodes <node...>", summary: "The nodes that may run the service (default: all)." },
+    {
+      flags: "--address-last",
+      summary: "Start the address after the unit, and stop it first, as an NFS server needs.",
+    },
     { flags: "--check <target...>", summary: "A health check of the unit, or an interface: or ping: check." },
     { flags: "--may-run-twice", summary: "Two instances at once do no harm, so the unit needs no fencing." },
   ]),

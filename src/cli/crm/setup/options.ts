@@ -2,15 +2,8 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { listSetups, type StoredSetup } from "../../../core/cib/setups/setups.js";
-import {
-  type CurrentSetup,
-  defaultName,
-  parseSetup,
-  SETUP_OPTIONS,
-  type Setup,
-  SetupOptionError,
-  type SetupValues,
-} from "../../../formats/setups/options.js";
+import { SETUP_OPTIONS, SetupOptionError, type SetupValues } from "../../../formats/setups/option-values.js";
+import { type CurrentSetup, defaultName, parseSetup, type Setup } from "../../../formats/setups/options.js";
 import { readSetup } from "../../../formats/setups/stored.js";
 import { usageError } from "../../common/command-error.js";
 import { requireTiming } from "../../operations/timing.js";

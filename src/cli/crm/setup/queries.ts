@@ -6,7 +6,7 @@ import { addressesOf, listSetups, type StoredSetup } from "../../../core/cib/set
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { applySetup } from "../../../formats/setups/configuration.js";
-import { SetupOptionError } from "../../../formats/setups/options.js";
+import { SetupOptionError } from "../../../formats/setups/option-values.js";
 import { printSetups, readSetup, withoutEdits } from "../../../formats/setups/stored.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

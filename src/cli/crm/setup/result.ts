@@ -36,7 +36,8 @@ export function reportResult(
     throw commandFailed(
       `${disabled.id} is configured, but not running: run \`${whyCommand(configuration, disabled.id)}\``,
     );
-  const nodes = sortedKeys(state.membership.nodes);
+  const isRestricted = setup.kind === "service" && setup.nodes.length > 0;
+  const nodes = isRestricted ? setup.nodes : sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const view = currentView(inputWithSecrets(state, Date.now()));
   const running = server ? nodesSeenRunning(view, server.id).sort() : [];

@@ -44,6 +44,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const before = state.revision.configuration;
   const setup = await withListenerUsers(session, state, readOptions(kind, call.options, before));
   if (setup.prefer !== undefined) requireNode(state, setup.prefer);
+  if (setup.kind === "service") for (const node of setup.nodes) requireNode(state, node);
   const plan = planSetup(before, setup, call.options.timing as string | undefined);
   // The host checks report a missing unit for each node.
   const issues = await requireValid(state, plan.configuration, !force && kind !== "service");

@@ -9,10 +9,11 @@ import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { formatPath } from "../../../core/cib/path.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
 import { findSetup, listSetups } from "../../../core/cib/setups/setups.js";
+import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { splitCommandOption } from "../../../formats/setups/command-option.js";
 import { applySetup, removeSetup } from "../../../formats/setups/configuration.js";
-import type { SetupOption } from "../../../formats/setups/options.js";
+import type { SetupOption } from "../../../formats/setups/option-values.js";
 import { readSetup, withoutEdits } from "../../../formats/setups/stored.js";
 import { formatChanges } from "../change-lines.js";
 import type { CommonOptions } from "../session-services.js";
@@ -28,6 +29,13 @@ const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   config: (path) => `configure the proxy from ${path}`,
   expect: (entry) => `judge a backend by the expectation ${entry}`,
   unit: (unit) => `run the unit ${unit} on the node that has the address`,
+  "drain-timeout": (time) =>
+    `keep connections on the old node for up to ${formatDuration(parseDuration(time) ?? 0)} after a move`,
+  mount: (mount) => `mount ${mount.replace(/:(?=\/\S*( |$))/, " on ")}`,
+  drbd: (resource) => `promote the DRBD resource ${resource} on the node that has the address`,
+  needs: (resource) => `start ${resource} first, on the same node`,
+  nodes: (node) => `allow it on ${node}`,
+  "address-last": () => "start the address after the unit",
   "may-run-twice": () => "accept that the unit may run twice when a node is lost",
   check: (target) => `check ${withDefaultUser(target)}`,
   "primary-check": (target) => `follow the one node that passes ${withDefaultUser(target)}`,
@@ -59,10 +67,19 @@ export function describeChanges(
   const title = "Changes to the configuration:";
   const names = showResources ? [] : changedSetups(before, after);
   if (names.length === 0) return optionalSection(title, listChanges(before, after));
+  const unexplained = formatChanges(withOptionsOf(after, names, before), after);
   return [
     ...names.flatMap((name) => describeSetupChange(name, before, after)),
-    ...optionalSection(title, formatChanges(withOptionsOf(after, names, before), after)),
+    ...optionalSection(title, [...new Set([...listUndoneEdits(before, after, names), ...unexplained])]),
   ];
+}
+
+/** Returns the changes that the named set-ups would undergo with their old options too, such as a restored constraint. */
+function listUndoneEdits(before: Configuration, after: Configuration, names: readonly string[]): string[] {
+  const kept = names.filter((name) => findSetup(before, name) && findSetup(after, name));
+  const repairs = formatChanges(before, withOptionsOf(before, kept, before));
+  const actual = repairs.length > 0 ? formatChanges(before, after) : [];
+  return repairs.filter((line) => actual.includes(line));
 }
 
 /** Returns the names of the set-ups that are created, removed or given other options. The removed ones come first. */
@@ -127,8 +144,11 @@ function describeSetup(name: string, configuration: Configuration): string[] {
 
 /** Returns the resources outside the set-up that lose a constraint along with one of its parts. */
 function releasedResources(name: string, before: Configuration, after: Configuration): string[] {
-  const own = findSetup(before, name)?.resources.map(({ id }) => id) ?? [];
-  const removed = before.constraints.filter(({ id }) => !after.constraints.some((each) => each.id === id));
+  const setup = findSetup(before, name);
+  const own = setup?.resources.map(({ id }) => id) ?? [];
+  const removed = before.constraints.filter(
+    (old) => !setup?.ties.includes(old) && !after.constraints.some(({ id }) => id === old.id),
+  );
   const ties = removed.map(constraintReferences).filter((ids) => ids.some((id) => own.includes(id)));
   return [...new Set(ties.flat())].filter((id) => !own.includes(id));
 }

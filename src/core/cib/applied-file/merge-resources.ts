@@ -52,14 +52,15 @@ export function mergeResources(ownership: Ownership, wanted: Configuration, curr
 }
 
 /**
- * Returns the resources of a stored set-up that the file replaces or drops. A file declares the addresses or the checks
- * of a set-up as one list, and drops a set-up as a whole.
+ * Returns the resources of a stored set-up that the file replaces or drops. A file declares the addresses, the checks or
+ * the mounts of a set-up as one list, and drops a set-up as a whole.
  */
 function supersededParts(setup: StoredSetup, wanted: Configuration, isDropped: (part: Resource) => boolean) {
   const declared = findSetup(wanted, setup.name);
   if (!declared) return setup.resources.some(isDropped) ? setup.resources : [];
   const checks = declared.checks.length > 0 ? setup.checks : [];
-  return [...setup.vips, ...checks, ...(setup.server ? [setup.server] : [])];
+  const mounts = declared.mounts.length > 0 ? setup.mounts : [];
+  return [...setup.vips, ...checks, ...mounts, ...(setup.server ? [setup.server] : [])];
 }
 
 function byId(resources: readonly Resource[]): ReadonlyMap<string, Resource> {

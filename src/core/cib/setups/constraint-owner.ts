@@ -12,6 +12,7 @@ export function setupOfConstraint(configuration: Configuration, constraint: Cons
   if (!setup || others.some((other) => other !== setup)) return undefined;
   const isOwn =
     constraint === setup.preference ||
+    setup.ties.includes(constraint) ||
     (constraint.kind === "colocation" && constraint.score >= INFINITY) ||
     (constraint.kind === "order" && constraint.id.startsWith(`${constraint.then}-after-`)) ||
     checkRulesOf(configuration, setup).includes(constraint);

@@ -21,7 +21,7 @@ import { addressesOf, findSetup, listSetups, type StoredSetup, setupContaining }
  * - `service`: the same, or its group.
  * - `leader`: the resource whose placement decides that of all addresses.
  * - `server`: the proxy or the unit. A set-up without one has only its address.
- * - `restart`: the proxy, which restarts while the addresses stay. Without a proxy, the same as `serving`.
+ * - `restart`: the proxy, which restarts while the addresses stay. Without a proxy, the addresses or their group.
  * - `serving`: for a name, everything but the checks. An address stands only for its own resource.
  * - `outermost`: the same, followed by the checks.
  * - `all`: every resource, at any depth.
@@ -129,7 +129,7 @@ function findByAddress(configuration: Configuration, address: string, part: Setu
 }
 
 function selectPart(setup: StoredSetup, part: SetupPart, named?: Primitive): readonly Resource[] {
-  const { kind, resources, vips, checks, server } = setup;
+  const { kind, resources, vips, checks, server, mounts, drbd } = setup;
   const leader = vips.find((vip) => !addressesOf(vip)[0]?.includes(":")) ?? vips[0] ?? server;
   if (!leader) return resources;
   const address = named ?? leader;
@@ -145,9 +145,10 @@ function selectPart(setup: StoredSetup, part: SetupPart, named?: Primitive): rea
       return [server ?? address];
     case "restart":
       if (kind === "load-balancer" || named) return selectPart(setup, "server", named);
-      return selectPart(setup, "serving");
+      return selectPart({ ...setup, drbd: undefined }, "serving");
     case "serving":
-      return named ? [named] : [...new Set([...vips, ...(server ? [server] : [])].map(outermost))];
+      if (named) return [named];
+      return [...new Set([...vips, server, ...mounts, drbd].flatMap((each) => (each ? outermost(each) : [])))];
     case "outermost":
       return named ? [named] : [...selectPart(setup, "serving"), ...checks.map(outermost)];
     case "all":

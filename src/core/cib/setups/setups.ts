@@ -4,6 +4,7 @@
  * Each resource names its set-up in the meta-attribute `crm-setup`, and its agent tells which part it is. Each option is
  * stored once, in the object that it controls. So no edit, merge or export can make a set-up and its resources disagree.
  */
+
 import { canonicalAddress } from "../../model/ip-address.js";
 import { memoize } from "../../model/records.js";
 import { shellQuote } from "../../model/shell.js";
@@ -11,6 +12,7 @@ import { isAddressAgent } from "../agent-traits.js";
 import {
   allResources,
   type Configuration,
+  type Constraint,
   type LocationConstraint,
   type Primitive,
   type Resource,
@@ -20,9 +22,10 @@ import { checkAgentType } from "../health/check-settings.js";
 import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
 import { changeOptions } from "../options/changes.js";
 import { formatSetupOwner, parseSetupOwner, SETUP_META, type SetupOwner } from "./setup-owner.js";
+import { isDrbdAgent, isMountAgent, type Placement, readPlacement } from "./storage.js";
 
 /** Any part may be missing, because an administrator can delete it. All lists are in configuration order. */
-export interface StoredSetup extends SetupOwner {
+export interface StoredSetup extends SetupOwner, Placement {
   /** Includes groups, clones and their children. */
   readonly resources: readonly Resource[];
   readonly vips: readonly Primitive[];
@@ -30,6 +33,9 @@ export interface StoredSetup extends SetupOwner {
   readonly checks: readonly Primitive[];
   /** The proxy or the unit. */
   readonly server: Primitive | undefined;
+  readonly mounts: readonly Primitive[];
+  /** The child of a promotable clone. */
+  readonly drbd: Primitive | undefined;
   readonly preference: LocationConstraint | undefined;
 }
 
@@ -57,17 +63,29 @@ export const listSetups = memoize((configuration: Configuration): readonly Store
     configuration.constraints.filter((each) => each.kind === "location"),
     ({ id }) => id,
   );
+  const byDependent = Map.groupBy(configuration.constraints, dependentOf);
   return [...byName.values()].flatMap((resources) => {
     const owner = resources[0] && setupOf(resources[0]);
     if (!owner) return [];
     const primitives = resources.filter((resource) => resource.kind === "primitive");
     const vips = primitives.filter((primitive) => addressesOf(primitive).length > 0);
     const checks = primitives.filter(({ agent }) => checkAgentType(agent));
-    const server = primitives.find((primitive) => !vips.includes(primitive) && !checks.includes(primitive));
+    const storage = owner.kind === "service" ? primitives : [];
+    const mounts = storage.filter(({ agent }) => isMountAgent(agent));
+    const drbd = storage.find(({ agent }) => isDrbdAgent(agent));
+    const server = primitives.find((primitive) => ![...vips, ...checks, ...mounts, drbd].includes(primitive));
+    const constraints = resources.flatMap(({ id }) => byDependent.get(id) ?? []);
+    const placement = readPlacement(owner.name, resources, constraints);
     const preference = locations.get(preferenceId(owner.name))?.[0];
-    return { ...owner, resources, vips, checks, server, preference };
+    return { ...owner, resources, vips, checks, server, mounts, drbd, preference, ...placement };
   });
 });
+
+/** Returns the resource whose place or start a simple constraint restricts. */
+function dependentOf(constraint: Constraint): string | undefined {
+  if (constraint.kind === "order") return constraint.then;
+  return constraint.kind === "location" || constraint.kind === "colocation" ? constraint.resource : undefined;
+}
 
 export function findSetup(configuration: Configuration, name: string): StoredSetup | undefined {
   return listSetups(configuration).find((setup) => setup.name === name);

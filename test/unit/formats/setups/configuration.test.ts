@@ -6,7 +6,8 @@ import { listChecks } from "../../../../src/core/cib/health/checks.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { SetupKind } from "../../../../src/core/cib/setups/setup-owner.js";
 import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../../src/formats/setups/options.js";
 
 const vip = ["198.18.0.100"];
 const apply = (current: Configuration, kind: SetupKind, values: SetupValues) =>

@@ -7,7 +7,8 @@ import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseToken } from "../../../../src/formats/common/token-file.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";
 import { applySetup } from "../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { printSetups, readSetup, withoutEdits } from "../../../../src/formats/setups/stored.js";
 
 const IP = "198.18.9.1";

@@ -12,7 +12,8 @@ import { findSetup, listSetups } from "../../../../src/core/cib/setups/setups.js
 import { crmStatements } from "../../../../src/formats/crm/printer.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";
 import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { printSetups, readSetup } from "../../../../src/formats/setups/stored.js";
 
 const nodeIds = { lb1: 1, lb2: 2 };

@@ -10,7 +10,8 @@ import { validateConfiguration } from "../../../../src/core/cib/validation/valid
 import { exportForPacemaker } from "../../../../src/formats/cib-xml/pacemaker-export.js";
 import { crmStatements } from "../../../../src/formats/crm/printer.js";
 import { applySetup } from "../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { readSetup } from "../../../../src/formats/setups/stored.js";
 
 const nodeIds = { lb1: 1, lb2: 2 };

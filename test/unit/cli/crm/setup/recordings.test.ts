@@ -13,7 +13,8 @@ import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js
 import type { SetupKind } from "../../../../../src/core/cib/setups/setup-owner.js";
 import { printCrmText } from "../../../../../src/formats/crm/printer.js";
 import { applySetup, removeSetup } from "../../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupValues } from "../../../../../src/formats/setups/options.js";
+import type { SetupValues } from "../../../../../src/formats/setups/option-values.js";
+import { parseSetup } from "../../../../../src/formats/setups/options.js";
 import { ROOT } from "../../../../cli/support/commands.js";
 import { clusterState } from "../../../status/cluster-states.js";
 
