@@ -6,6 +6,8 @@ import { isDown } from "./units.js";
 
 /** An exit reason has room for 300 characters. */
 const MAX_LISTED = 3;
+/** Stock daemons that serve only programs of their own machine. Debian's nfs-server.service requires fsidd. */
+const LOCAL_HELPERS: readonly string[] = ["fsidd.service"];
 
 export function listUnits(units: readonly Unit[]): string {
   const names = units.slice(0, MAX_LISTED).map(({ name }) => name);
@@ -70,6 +72,7 @@ export async function findOutlastingDaemon(
     )) {
       const { startedBy, triggeredBy, isSpecial, hasDefaultDependencies, stopsWhenUnneeded } = unit.state.relations;
       if (reached.has(unit) || unit.state.load !== "loaded" || graph.isOtherResource(unit)) continue;
+      if (LOCAL_HELPERS.includes(unit.name)) continue;
       if (isSpecial || !hasDefaultDependencies || ![...startedBy, ...triggeredBy].every(isReached)) continue;
       if (unit.service.kind === "daemon" && !stopsWhenUnneeded && !followers.includes(unit)) return unit;
       reached.add(unit);

@@ -78,7 +78,11 @@ export function projectResponse(response: Response, projection: Projection): Res
     case "node-file":
       return { kind: "refused", code: "not-permitted", message: "you may not read managed files" };
     case "operation":
-      return { ...pick(response, "kind", "timedOut", "rc"), reason: projection.output(response.reason) };
+      return {
+        ...pick(response, "kind", "timedOut", "rc"),
+        reason: projection.output(response.reason),
+        ...(response.leftover !== undefined && { leftover: projection.output(response.leftover) }),
+      };
     case "refused": {
       if (!QUOTING_REFUSALS.includes(response.code)) return response;
       const outcome = response.code === "failed" ? "failed" : "was refused as unsafe";
@@ -207,7 +211,7 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
 function projectConditions(conditions: NodeConditions, projection: Projection): Public<NodeConditions> {
   const { output } = projection;
   const projectProblem = (problem: ReadinessProblem) => ({
-    ...pick(problem, "state", "since", "awaits"),
+    ...pick(problem, "state", "since", "awaits", "leavesProcesses"),
     reason: output(problem.reason),
   });
   return {

@@ -15,7 +15,7 @@ import { currentView } from "../resources/scheduler/current.js";
 import { allowsFailover, describeGap, protectionOf } from "../resources/scheduler/protection.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
-import { failuresOf, type TrialResult } from "./trials.js";
+import { failuresOf, newlyExclusiveUnits, type TrialResult } from "./trials.js";
 
 /**
  * Returns the set-ups of `after` that have to be refused. With `requiresPassingChecks`, that includes a new one whose
@@ -72,6 +72,29 @@ export function unfencedSetups(before: ClusterState, after: ClusterState, now: n
     ].join(". ");
     return [{ kind: "broken-setup", setup: name, reason, severity: "dangerous" }];
   });
+}
+
+/** Returns the set-ups whose unit begins to need protection, although its stop would leave processes running. */
+export function unstoppedSetups(before: Configuration, after: Configuration, results: readonly TrialResult[]): Impact {
+  const units = newlyExclusiveUnits(before, after);
+  return listSetups(after).flatMap(({ name, server }): Impact => {
+    if (!server || !units.includes(server.id)) return [];
+    const findings = describeLeftovers(results.filter(({ resource }) => resource === server.id));
+    if (findings.length === 0) return [];
+    const reason = [
+      `${server.agent.type} would not be protected`,
+      ...findings,
+      "If two instances at once do no harm, and the service has no disk, add --may-run-twice (in a file, may-run-twice: true)",
+    ].join(". ");
+    return [{ kind: "broken-setup", setup: name, reason, severity: "dangerous" }];
+  });
+}
+
+/** Returns a sentence, without its full stop, for each way in which a stop of the tried unit would leave processes running. */
+export function describeLeftovers(results: readonly TrialResult[]): string[] {
+  return [...Map.groupBy(results, ({ leftover }) => leftover)].flatMap(([leftover, same]) =>
+    leftover === undefined ? [] : `On ${sortedNames(same.map(({ node }) => node)).join(", ")}, ${leftover}`,
+  );
 }
 
 /** Returns a warning for each ordinary check of an address that passes on one node only, as that of a primary does. */

@@ -1,6 +1,6 @@
 /** Chooses the trials of a change, and judges their results. See docs/internals/changes.md. */
 
-import { isAddressAgent, isHelperAgent, traitsOf } from "../cib/agent-traits.js";
+import { isAddressAgent, isHelperAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, isSameAgent, type Values } from "../cib/configuration.js";
 import { checkAgentType, parseCheck } from "../cib/health/check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "../cib/health/checks.js";
@@ -9,6 +9,7 @@ import { SERVER_STATES } from "../cib/health/server-states.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { EXPOSED_PATH_RC, type Proposal, proposalParameters } from "../cib/operations/proposal.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
+import { exclusivePrimitives } from "../cib/separate-primitives.js";
 import { SETUP_META } from "../cib/setups/setup-owner.js";
 import { addressesIn, addressesOf, findSetup, listSetups, setupContaining } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
@@ -55,6 +56,8 @@ export interface TrialPlan {
 export interface TrialVerdict {
   readonly outcome: "passed" | "warning" | "failed" | "exposed" | "inconclusive";
   readonly reason: string;
+  /** See `FailureDetails.leftover`. */
+  readonly leftover?: string;
 }
 
 /** `isOfDriver`: the agent's trial has passed, and the verdict is that of `driverTrial`. */
@@ -95,9 +98,9 @@ export function operationOf({ operation, proposal }: Trial): OperationSpec {
 /** Returns what the agent's result means for the trial. */
 export function judgeTrial(
   { kind, resource, operation: { agent } }: Trial,
-  result: Pick<Extract<Response, { kind: "operation" }>, "rc" | "reason" | "timedOut">,
+  result: Pick<Extract<Response, { kind: "operation" }>, "rc" | "reason" | "timedOut" | "leftover">,
 ): TrialVerdict {
-  const { rc } = result;
+  const { rc, leftover } = result;
   if (result.timedOut) return { outcome: "inconclusive", reason: `the trial of ${resource} timed out` };
   if (rc === OcfRc.ok) {
     const hasNotes = agent.class === "systemd" || traitsOf(agent).role === "proxy";
@@ -107,7 +110,8 @@ export function judgeTrial(
   if (rc === OcfRc.unimplemented || rc === OcfRc.notRunning) return { outcome: "passed", reason: "" };
   const reason = result.reason || describeExitCode(rc);
   if (agent.provider === "quorate" && rc === EXPOSED_PATH_RC) return { outcome: "exposed", reason };
-  return { outcome: rc === OcfRc.degraded && kind === "readiness" ? "warning" : "failed", reason };
+  const outcome = rc === OcfRc.degraded && kind === "readiness" ? "warning" : "failed";
+  return { outcome, reason, ...(leftover !== undefined && { leftover }) };
 }
 
 /** Returns the failed trials, in the form that a prediction takes. */
@@ -158,6 +162,24 @@ function unitsWithNewTimeouts(before: Settings, after: Settings): ResourceId[] {
   });
 }
 
+/**
+ * Returns the units of the set-ups that must not run twice, unless a set-up of `before` has that rule for the same unit.
+ */
+export function newlyExclusiveUnits(before: Configuration, after: Configuration): ResourceId[] {
+  const unitsOf = (configuration: Configuration) =>
+    listSetups(configuration).flatMap(({ server }) =>
+      server?.agent.class === "systemd" && isExclusive(configuration, server.id)
+        ? { id: server.id, unit: server.agent.type.replace(/\.service$/, "") }
+        : [],
+    );
+  const known = unitsOf(before).map(({ unit }) => unit);
+  return unitsOf(after).flatMap(({ id, unit }) => (known.includes(unit) ? [] : id));
+}
+
+function isExclusive(configuration: Configuration, id: ResourceId): boolean {
+  return [...exclusivePrimitives(configuration)].some((each) => each.id === id);
+}
+
 /** Returns the proxies of the set-ups that gain an address. They have to listen there. */
 function proxiesWithNewAddresses(before: Configuration, after: Configuration): ResourceId[] {
   return listSetups(after).flatMap(({ name, server, vips }) => {
@@ -173,6 +195,7 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
   const changed = [
     ...redefinedPrimitives(current.settings, settings),
     ...unitsWithNewTimeouts(current.settings, settings),
+    ...newlyExclusiveUnits(current.input.configuration, input.configuration),
     ...proxiesWithNewAddresses(current.input.configuration, input.configuration),
   ];
   const redefined = [...new Set(changed)];
@@ -186,9 +209,13 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
       const isActive = (id: ResourceId) => activeNodes(current, id).includes(node);
       return redefined.flatMap((resource): Trial[] => {
         const plan = planNow && !setupParts.includes(resource) ? planNow : eventualPlan(next, node);
-        const operation = getOwn(plan.targets, resource)?.spec;
-        if (!operation || !isConclusive(plan, resource, isActive)) return [];
-        const { agent } = operation;
+        const spec = getOwn(plan.targets, resource)?.spec;
+        if (!spec) return [];
+        const { agent } = spec;
+        // The trial of a unit reads only its settings, which do not lie on the disk of its set-up.
+        const isUnitOfSetup = agent.class === "systemd" && setupParts.includes(resource);
+        if (!isUnitOfSetup && !isConclusive(plan, resource, isActive)) return [];
+        const operation = withExclusion(spec, resource, input.configuration);
         if (!["ocf", "systemd"].includes(agent.class) || checkAgentType(agent)) return [];
         const propose = isAddressAgent(agent) ? proposeAddress : proposeServer;
         const proposal = propose(resource, operation, current, next);
@@ -196,6 +223,27 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
         return [{ kind: "readiness", resource, node, operation, proposal, ...(driverTrial && { driverTrial }) }];
       });
     });
+}
+
+/** Returns a trial of the unit for each online node that may run it, whether or not the unit is new. */
+export function planUnitTrials(state: ClusterState, resource: ResourceId, now: number): Trial[] {
+  const view = currentView(inputWithSecrets(state, now));
+  return view.nodes.flatMap(({ name: node, online }): Trial[] => {
+    const spec = online ? getOwn(eventualPlan(view, node).targets, resource)?.spec : undefined;
+    if (!spec) return [];
+    const operation = withExclusion(spec, resource, view.input.configuration);
+    return [{ kind: "readiness", resource, node, operation, proposal: { otherUnits: otherUnits(view, resource) } }];
+  });
+}
+
+/** Tells the trial of a unit that it must not run twice, as the node does for its readiness test. */
+function withExclusion(spec: OperationSpec, id: ResourceId, configuration: Configuration): OperationSpec {
+  if (!mayBeUnit(spec.agent) || !isExclusive(configuration, id)) return spec;
+  return { ...spec, params: { ...spec.params, CRM_meta_exclusive: "true" } };
+}
+
+function otherUnits({ settings }: ClusterView, id: ResourceId): string[] {
+  return settings.primitives.flatMap((each) => (each.id !== id && mayBeUnit(each.agent) ? each.agent.type : []));
 }
 
 const eventualPlans = memoize(({ input, nodes }: ClusterView) => {
@@ -268,6 +316,7 @@ function proposeServer(
     isCandidate: hasNewFile && !isStrict,
     replaces: replaced?.agent.type,
     servedAddresses: setup?.vips.flatMap(addressesOf) ?? [],
+    ...(mayBeUnit(agent) && { otherUnits: otherUnits(next, id) }),
   };
 }
 

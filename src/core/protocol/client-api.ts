@@ -315,7 +315,14 @@ export type Response =
   | { readonly kind: "node-file"; readonly file?: NodeFile }
   | { readonly kind: "traffic"; readonly traffic: Traffic }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
-  | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
+  | {
+      readonly kind: "operation";
+      readonly timedOut: boolean;
+      readonly rc: ExitCode;
+      readonly reason: string;
+      /** See `FailureDetails.leftover`. */
+      readonly leftover?: string;
+    }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 /** The state of the cluster as one node sees it. */

@@ -504,6 +504,11 @@ export interface FailureDetails {
   readonly notReady?: boolean;
   /** Only with `not-run`: the operation has changed nothing and found out nothing, because the node lacks this. */
   readonly shortage?: Shortage;
+  /**
+   * Only from the readiness test of a unit that must not run twice: the processes that its stop would leave running, and
+   * the remedy. The exit reason may name a more urgent problem.
+   */
+  readonly leftover?: string;
 }
 
 export interface OperationResult extends FailureDetails {

@@ -136,15 +136,27 @@ export class SystemdExecutor {
     return `${name} requires ${required}, which the cluster may not have started on its node: put both resources into one group, with ${name} last, or remove that dependency`;
   }
 
-  /**
-   * Returns the result of the unit's readiness test. A unit that runs or is enabled outside the cluster causes a
-   * warning on a standby, and an error if it is proposed.
-   */
+  /** Returns the result of the unit's readiness test. */
   private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
+    const proposedUnits = parseUnits(readProposal((name) => params[name]).otherUnits.join(" "));
+    const graph = new UnitGraph(this.units, [...otherUnits(params), ...proposedUnits], deadline);
+    const service = await graph.findParts(unit);
+    const leftover = params.CRM_meta_exclusive === "true" ? await describeLeftover(graph, service) : undefined;
+    const problem = await this.findProblem(graph, service, params);
+    if (!leftover) return problem ?? exited(OcfRc.ok, await describeService(graph, service, params));
+    // The protection depends on this, so another problem must not hide it.
+    const { result } = problem ?? exited(OcfRc.degraded, leftover);
+    return { result: result.kind === "exited" ? { ...result, details: { leftover } } : result, pids: [] };
+  }
+
+  /**
+   * Returns the most urgent problem, if any. A unit that runs or is enabled outside the cluster causes a warning on a
+   * standby, and an error if it is proposed.
+   */
+  private async findProblem(graph: UnitGraph, service: UnitParts, params: Values): Promise<UnitResult | undefined> {
     const { isStrict: isProposed, replaces } = readProposal((name) => params[name]);
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
-    const graph = this.graph(params, deadline);
-    const service = await graph.findParts(unit);
+    const unit = service.main.name;
     const { load, active } = service.main.state;
     if (load === "not-found")
       return missingUnitResult(
@@ -179,10 +191,7 @@ export class SystemdExecutor {
     // A proposal only gets a warning, because it may add the group that the present configuration lacks.
     if (separate) return exited(OcfRc.degraded, separate);
     const guardProblem = await this.describeGuards(graph, service, params);
-    if (guardProblem) return exited(OcfRc.degraded, guardProblem);
-    const leftover = params.CRM_meta_exclusive === "true" && (await describeLeftover(graph, service));
-    if (leftover) return exited(OcfRc.degraded, leftover);
-    return exited(OcfRc.ok, await describeService(graph, service, params));
+    return guardProblem ? exited(OcfRc.degraded, guardProblem) : undefined;
   }
 
   private graph(params: Values, deadline: number): UnitGraph {

@@ -182,5 +182,5 @@ export const response = union<Response>({
   contents: { chunks: list(chunk) },
   "node-file": { file: optional(nodeFile) },
   "join-tokens": { tokens: list(joinTokenInfo) },
-  operation: { timedOut: flag, rc: number, reason: text },
+  operation: { timedOut: flag, rc: number, reason: text, leftover: optional(text) },
 });

@@ -114,6 +114,7 @@ export const readinessProblems = dictionary(
     since: number,
     reason: text,
     awaits: optionalItems(list(text)),
+    leavesProcesses: optional(flag),
   }),
 );
 

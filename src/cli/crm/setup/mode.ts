@@ -1,6 +1,8 @@
 /** Describes what will keep the address on one node. The cluster derives that from its shape, whenever it changes. */
 
 import { DRIVER_LIMITS } from "../../../core/change/driver-trials.js";
+import { describeLeftovers } from "../../../core/change/setup-trials.js";
+import { planUnitTrials, type TrialResult } from "../../../core/change/trials.js";
 import { SHIPPED_DRIVERS } from "../../../core/cib/addresses/provider-addresses.js";
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
@@ -21,6 +23,8 @@ import type { ProviderSettings } from "../../../formats/setups/options.js";
 import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { runTrials } from "../../operations/changes/trials.js";
+import type { SessionServices } from "../../operations/session-services.js";
 import { refusal } from "./hosts.js";
 
 export interface Mode {
@@ -34,10 +38,21 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /**
- * Returns the result of `describeMode`, extended by what keeps a unit on one node. Throws CommandError if nothing
- * protects the address.
+ * Returns the trials of the set-up's unit, on which its mode depends. They only read the unit's settings, and also run with
+ * `--force` and for an unchanged set-up.
  */
-export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
+export async function tryUnit(session: SessionServices, state: ClusterState, plan: SetupPlan): Promise<TrialResult[]> {
+  const { configuration, server } = plan;
+  if (server?.agent.class !== "systemd") return [];
+  const planned = { ...state, revision: { ...state.revision, configuration } };
+  return runTrials(session, planUnitTrials(planned, server.id, Date.now()));
+}
+
+/**
+ * Returns the result of `describeMode`, extended by what keeps a unit on one node. `unitTrials` are the results of
+ * `tryUnit`. Throws CommandError if nothing protects the address.
+ */
+export function describeSetupMode(state: ClusterState, plan: SetupPlan, unitTrials: readonly TrialResult[] = []): Mode {
   const { configuration, vips, server } = plan;
   const mode = describeMode(state, plan);
   if (protectionsOf(state, configuration, vips[0]).some(({ kind }) => kind === "not-needed"))
@@ -52,6 +67,13 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
     return { ...mode, explanation: [...mode.explanation, risk] };
   }
   if (mode.name === "single node") return mode;
+  const leftovers = describeLeftovers(unitTrials).map((sentence) => `${sentence}.`);
+  if (leftovers.length > 0)
+    return {
+      name: "unprotected",
+      explanation: [`NOT GUARANTEED: a stop of ${unit} leaves processes running, so it may run twice.`, ...leftovers],
+      advice: [],
+    };
   const lines = [
     ...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`)),
     `systemd will refuse to start ${unit} on a node where the cluster does not run it.`,

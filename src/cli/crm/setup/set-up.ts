@@ -28,7 +28,7 @@ import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { refuseMaintenance, stateForPlanning } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
-import { describeProvider, describeSetupMode } from "./mode.js";
+import { describeProvider, describeSetupMode, tryUnit } from "./mode.js";
 import { readOptions } from "./options.js";
 import { reportResult } from "./result.js";
 import { describeOwnActivity, reviewSetups } from "./review.js";
@@ -48,7 +48,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const plan = planSetup(before, setup, call.options.timing as string | undefined);
   // The host checks report a missing unit for each node.
   const issues = await requireValid(state, plan.configuration, !force && kind !== "service");
-  const mode = describeSetupMode(state, plan);
+  const mode = describeSetupMode(state, plan, await tryUnit(session, state, plan));
   const secrets = await readSetupToken(session, state.revision, setup, plan);
   const hasChanges = secrets !== undefined || !isDeepStrictEqual(plan.configuration, before);
   session.print(section(`Mode: ${mode.name}`, mode.explanation));

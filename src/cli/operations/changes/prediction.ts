@@ -11,7 +11,7 @@ import type { Impact } from "../../../core/change/consequence.js";
 import { addressMoves, describeArpDoubts } from "../../../core/change/moves.js";
 import { applyChanges, isEmergency, isInterruption, predictImpact } from "../../../core/change/predict.js";
 import { describeEditsAtStart } from "../../../core/change/reloads.js";
-import { brokenSetups, unfencedSetups } from "../../../core/change/setup-trials.js";
+import { brokenSetups, unfencedSetups, unstoppedSetups } from "../../../core/change/setup-trials.js";
 import {
   failuresOf,
   operationOf,
@@ -153,6 +153,7 @@ async function predict(
       ...emptiedBackends(state, changed),
       ...impact,
       ...(isRestore ? [] : unfencedSetups(state, changed, Date.now())),
+      ...(isRestore ? [] : unstoppedSetups(state.revision.configuration, changed.revision.configuration, results)),
       ...(isRestore ? [] : brokenSetups(state, changed, results, policy.requiresPassingChecks, Date.now())),
     ],
     trials: { before: state, after: changed, results, withheld: wanted.filter((trial) => !mayRun(trial)), deferred },

@@ -26,6 +26,8 @@ export interface ReadinessProblem {
    * of a failover, because nothing needs attention if one of them does. Its `reason` is empty.
    */
   readonly awaits?: readonly ResourceId[];
+  /** A stop of the unit would leave processes running, so it is not protected. Placement is not affected. */
+  readonly leavesProcesses?: boolean;
 }
 
 /** Takes the place of a resource id for the checks of the node as a whole. */

@@ -22,6 +22,8 @@ export interface Proposal {
   readonly isCheckOfResource: boolean;
   /** The names of the parameters whose values are secrets. */
   readonly secretNames: readonly string[];
+  /** For a unit: the agent types of the other units that will be resources. */
+  readonly otherUnits: readonly string[];
 }
 
 /** Returns the agent's parameters for a proposal. Every one is set, so that a configuration cannot supply its own. */
@@ -35,6 +37,7 @@ export function proposalParameters(proposal: Partial<Proposal>): Values {
     CRM_meta_new_addresses: proposal.newAddresses?.join(" ") ?? "",
     CRM_meta_check_owner: proposal.isCheckOfResource ? "resource" : "",
     CRM_meta_secret_names: proposal.secretNames?.join(" ") ?? "",
+    CRM_meta_proposed_units: proposal.otherUnits?.join(" ") ?? "",
   };
 }
 
@@ -50,5 +53,6 @@ export function readProposal(parameter: (name: string) => string | undefined): P
     newAddresses: words("CRM_meta_new_addresses"),
     isCheckOfResource: parameter("CRM_meta_check_owner") === "resource",
     secretNames: words("CRM_meta_secret_names"),
+    otherUnits: words("CRM_meta_proposed_units"),
   };
 }

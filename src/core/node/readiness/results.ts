@@ -108,6 +108,9 @@ export function handleTestResult(context: StepContext, correlationId: number, re
   const earlier = verdict?.awaits ? test.problem : unlessAwaiting(test.problem);
   const since = earlier?.since ?? Math.max(0, Math.floor(now.wall / 1000));
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
+  // A test that has not finished does not show that the unit has been repaired.
+  const leavesProcesses = result.kind === "exited" ? result.leftover !== undefined : test.problem?.leavesProcesses;
+  if (problem && leavesProcesses) problem = { ...problem, leavesProcesses };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
   const retryAt = result.kind === "timed-out" ? now.mono + PROBLEM_INTERVAL_MS : Infinity;

@@ -62,7 +62,13 @@ export function finishTrial(context: StepContext, correlationId: number, result:
   if (!trial) return;
   setReadinessState(context, { trials: trials.filter((each) => each !== trial) });
   const { view, client } = trial;
-  const { kind, rc, exitReason: reason } = result;
-  const response = { kind: "operation", timedOut: kind === "timed-out", rc, reason } as const;
+  const { kind, rc, exitReason: reason, leftover } = result;
+  const response = {
+    kind: "operation",
+    timedOut: kind === "timed-out",
+    rc,
+    reason,
+    ...(leftover && { leftover }),
+  } as const;
   context.send([view.node], { kind: "relayed-response", view, ...client, response });
 }

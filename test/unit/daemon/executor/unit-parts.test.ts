@@ -70,7 +70,8 @@ async function run(context: TestContext, operation: string, initial: Units, para
   const spec = { resource: "r", agent, operation, interval: 0, timeoutMs: 1, params };
   const { result, pids } = await new SystemdExecutor().run(spec);
   const outcome = `${result.kind === "exited" ? result.rc : result.kind} ${exitReason(result, 1)}`.trim();
-  return { outcome, jobs: [...new Set(jobs)].join(" "), pids, directory };
+  const leftover = result.kind === "exited" ? result.details?.leftover : undefined;
+  return { outcome, leftover, jobs: [...new Set(jobs)].join(" "), pids, directory };
 }
 
 /** In both tables, the first word of the title is the operation. */
@@ -166,6 +167,18 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["ready with a wanted daemon of the boot", wrapping({ WantedBy: ["multi-user.target"] }), /^0 /, EXCLUSIVE],
   ["ready with a wanted daemon of a socket", wrapping({ TriggeredBy: ["server.socket"] }), /^0 /, EXCLUSIVE],
   ["ready with a wanted daemon that stops when unneeded", wrapping({ StopWhenUnneeded: true }), /^0 /, EXCLUSIVE],
+  [
+    "ready with a wanted daemon that the same change makes a resource",
+    wrapping(),
+    /^0 /,
+    { ...EXCLUSIVE, CRM_meta_proposed_units: "server" },
+  ],
+  [
+    "ready with the helper of Debian's NFS server",
+    { "nfs-server.service": { Requires: ["fsidd.service"] }, "fsidd.service": { RequiredBy: ["nfs-server.service"] } },
+    /^0 /,
+    EXCLUSIVE,
+  ],
   ["ready with a wanted task", wrapping({ Type: "oneshot" }), /^0 /, EXCLUSIVE],
   [
     "ready with a daemon that a wanted task requires",
@@ -212,6 +225,12 @@ for (const [title, units, expected, params] of OUTCOMES) {
     assert.match((await run(context, title.split(" ")[0] ?? "", units, params)).outcome, expected);
   });
 }
+
+test("a more urgent warning does not hide that a stop leaves processes running", async (context) => {
+  const { outcome, leftover } = await run(context, "ready", wrapping({}, ENABLED), EXCLUSIVE);
+  assert.match(outcome, /^190 app.service is enabled/);
+  assert.match(leftover ?? "", /^server.service outlasts a stop of app.service.*add PartOf=app.service/);
+});
 
 test("an umbrella's instance is watched, and gets both drop-ins", async (context) => {
   const { pids, directory } = await run(context, "start", database({ MainPID: process.pid }));
