@@ -30,17 +30,23 @@ export interface ServiceCommand {
   readonly directory: string;
 }
 
-/** Returns ExecStart with its variables expanded. `read` resolves with undefined for a missing file. */
+/**
+ * Returns ExecStart with its variables expanded. `read` resolves with undefined for a missing file, and `glob` with the
+ * files that match a wildcard, in sorted order.
+ */
 export async function readServiceCommand(
   properties: ServiceProperties,
   read: (path: string) => Promise<string | undefined>,
+  glob: (pattern: string) => Promise<readonly string[]>,
 ): Promise<ServiceCommand> {
   const environment: Record<string, string> = {};
   for (const assignment of properties.Environment ?? []) {
     const [name = "", ...value] = assignment.split("=");
     environment[name] = value.join("=");
   }
-  const environmentFiles = (properties.EnvironmentFiles ?? []).map(([path]) => path);
+  const environmentFiles: string[] = [];
+  for (const [path] of properties.EnvironmentFiles ?? [])
+    environmentFiles.push(...(/[*?[]/.test(path) ? await glob(path) : [path]));
   for (const path of environmentFiles) Object.assign(environment, parseEnvironmentFile((await read(path)) ?? ""));
   const [program = "", argv = []] = properties.ExecStart?.[0] ?? [];
   const words = [program, ...argv.slice(1).flatMap((word) => expandWord(word, environment))];

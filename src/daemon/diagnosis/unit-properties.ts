@@ -40,16 +40,14 @@ export function parseUnitProperties(output: string): UnitProperties {
 
 /** Returns one line for each missing file, directory or account. systemd logs these errors without the name. */
 export async function findMissingPrerequisites(properties: UnitProperties): Promise<string[]> {
-  const files = properties("EnvironmentFiles").flatMap(
-    (each) => /^([^*?[]+) \(ignore_errors=no\)$/.exec(each)?.[1] ?? [],
-  );
+  const files = properties("EnvironmentFiles").flatMap((each) => /^(.+) \(ignore_errors=no\)$/.exec(each)?.[1] ?? []);
   const hasOwnRoot = properties("RootDirectory", "RootImage").length > 0;
   const directories = hasOwnRoot ? [] : properties("WorkingDirectory").filter((path) => path.startsWith("/"));
   const accounts = (name: "User" | "Group") =>
     properties("DynamicUser").includes("yes") ? [] : properties(name).filter((each) => !/^\d+$/.test(each));
   const problems = await Promise.all([
-    ...files.slice(0, MAX_PATHS).map((path) => checkPath("EnvironmentFile", path)),
-    ...directories.map((path) => checkPath("WorkingDirectory", path)),
+    ...files.slice(0, MAX_PATHS).map((path) => checkPath("EnvironmentFile", path, true)),
+    ...directories.map((path) => checkPath("WorkingDirectory", path, false)),
     ...accounts("User").map((name) => checkAccount("User", "passwd", name)),
     ...accounts("Group").map((name) => checkAccount("Group", "group", name)),
   ]);
@@ -58,10 +56,12 @@ export async function findMissingPrerequisites(properties: UnitProperties): Prom
 
 /**
  * Returns a message if the path in a unit's setting cannot be accessed. A separate process looks at the path, because
- * its file system may not answer.
+ * its file system may not answer. If the path `isPattern`, one match suffices.
  */
-function checkPath(setting: string, path: string): Promise<string[]> {
-  return readOutput("stat", ["-L", "--", path]).then(
+function checkPath(setting: string, path: string, isPattern: boolean): Promise<string[]> {
+  // With an empty IFS, the shell expands the wildcards in its argument, and interprets nothing else.
+  const script = `IFS=; ${isPattern ? "set -- $1; " : ""}exec stat -L -- "$1"`;
+  return readOutput("sh", ["-c", script, "sh", path]).then(
     () => [],
     (error) => [`${setting}=${path}: ${errorSummary(error).split(": ").at(-1)}`],
   );

@@ -116,12 +116,15 @@ test("what a unit lacks is named, unless it is optional", async () => {
     "EnvironmentFiles=/etc/passwd (ignore_errors=no)",
     "EnvironmentFiles=/absent/env (ignore_errors=no)",
     "EnvironmentFiles=/absent/optional (ignore_errors=yes)",
+    "EnvironmentFiles=/etc/passw* (ignore_errors=no)",
+    "EnvironmentFiles=/absent/*.env (ignore_errors=no)",
     "WorkingDirectory=/absent",
     "User=absent-user",
     "Group=root",
   ];
   assert.deepEqual(await findMissingPrerequisites(parseUnitProperties(output.join("\n"))), [
     "EnvironmentFile=/absent/env: No such file or directory",
+    "EnvironmentFile=/absent/*.env: No such file or directory",
     "WorkingDirectory=/absent: No such file or directory",
     "User=absent-user: the account cannot be found",
   ]);

@@ -13,7 +13,7 @@ import { BusFailure } from "../../../systemd/systemd-bus.js";
 import { isSystemdRunning, unitName } from "../../../systemd/unit-name.js";
 import type { SystemdUnits } from "../../../systemd/units.js";
 import { type AgentCall, notConfigured, notInstalled, readIfPresent } from "../../agent.js";
-import { readText, toPath } from "../files.js";
+import { readText, SourceReader, toPath } from "../files.js";
 import { isPrediction, programNames, type Server, type ServerUnit, trySaveState } from "../server.js";
 
 /** Bounds an action that is run by hand, which has no timeout. */
@@ -84,13 +84,17 @@ export async function readUnit(server: Server, systemd: SystemdUnits, name: stri
   if (load === "not-found" || load === "masked") return undefined;
   const properties = await askSystemd(call, (deadline) => systemd.serviceProperties(path, deadline));
   const read = async (file: string) => toPath((await readText(call, file)) ?? "");
-  const { words, ...context } = await readServiceCommand(properties, read);
+  const reader = new SourceReader(call);
+  const { words, ...context } = await readServiceCommand(properties, read, (pattern) => reader.glob(pattern));
+  // The audit must also cover the directories in which a new file would match a wildcard.
+  const environmentFiles = [...new Set([...context.environmentFiles, ...reader.paths()])];
   // A program such as numactl may come first.
   const start = words.findIndex((word) => word.startsWith("/") && programNames(server).includes(basename(word)));
   const command = start < 0 ? [] : words.slice(start);
   const files = (kind.units?.filesIn(command) ?? []).map((file) => resolve(context.directory, file));
   const isRoot = ["", "root", "0"].includes(properties.User ?? "");
-  return { name, command, files, ...context, isRoot, filesVisible: whenFilesAreVisible(properties, command) };
+  const filesVisible = whenFilesAreVisible(properties, command);
+  return { name, command, files, ...context, environmentFiles, isRoot, filesVisible };
 }
 
 function whenFilesAreVisible(unit: ServiceProperties, [program]: readonly string[]): ServerUnit["filesVisible"] {
