@@ -20,6 +20,7 @@ import type { TimeLimit } from "./time-limit.js";
 import { parseRelations, type UnitRelations } from "./unit-relations.js";
 
 const POLL_INTERVAL_MS = 1000;
+const MIN_POLL_INTERVAL_MS = 20;
 /** Enough for a machine with thousands of units. */
 const RELOAD_TIMEOUT_MS = 90_000;
 /** Bounds the loop if the unit's files keep changing. */
@@ -87,6 +88,8 @@ export interface ServiceState {
   /** A stop is meant to leave other processes than the main one running (KillMode). */
   readonly leavesProcesses: boolean;
   readonly timeouts?: UnitTimeouts;
+  /** The setting by which systemd restarts the service, such as `Restart=always`. Absent if it never does. */
+  readonly restartSetting?: string;
   /** The path in PIDFile=. */
   readonly pidFile?: string;
   /**
@@ -312,6 +315,7 @@ export class SystemdUnits {
   ): Promise<JobOutcome> {
     using listener = new UnitListener(this.events, `removed ${unit}`);
     if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, limit.deadline);
+    const startedAt = performance.now();
     for (;;) {
       const countBefore = listener.count;
       const state = await this.state(unit, limit.deadline);
@@ -319,8 +323,9 @@ export class SystemdUnits {
       const limitMs = await this.progressLimitMs(state, limit.deadline);
       if (limitMs !== undefined) limit.extend(limitMs);
       const remainingMs = limit.deadline - performance.now();
-      const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
-      if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };
+      const intervalMs = pollIntervalMs(state, performance.now() - startedAt);
+      const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, intervalMs)));
+      if (!woken && remainingMs <= intervalMs) return { state, finished: false, result: listener.result };
     }
   }
 
@@ -345,6 +350,15 @@ export class SystemdUnits {
     const method = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
     return Object(await this.bus.call(method, deadline));
   }
+}
+
+/**
+ * Returns the delay before a unit is read again. systemd cleans up after a crash without a job, so no signal marks the end,
+ * and clients wait meanwhile. Polling then adds at most a quarter to that time.
+ */
+function pollIntervalMs({ hasJob, active }: UnitState, waitedMs: number): Millis {
+  if (hasJob || active !== "deactivating") return POLL_INTERVAL_MS;
+  return Math.min(POLL_INTERVAL_MS, Math.max(MIN_POLL_INTERVAL_MS, waitedMs / 4));
 }
 
 /** Returns the object path, in the encoding of sd_bus_path_encode(3). An alias has a path of its own. */
@@ -384,6 +398,7 @@ function parseState(path: string, properties: Properties): UnitState {
 
 function parseService(properties: Properties): ServiceState {
   const startMs = toMillis(properties.TimeoutStartUSec);
+  const restartSetting = parseRestartSetting(properties);
   const declaresStart = properties.Type !== "oneshot" || startMs !== Infinity;
   return {
     mainPid: Number(properties.MainPID ?? 0),
@@ -391,8 +406,15 @@ function parseService(properties: Properties): ServiceState {
     leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
     timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
     kind: parseServiceKind(properties),
+    ...(restartSetting && { restartSetting }),
     ...(properties.PIDFile ? { pidFile: String(properties.PIDFile) } : {}),
   };
+}
+
+function parseRestartSetting({ Restart = "no", RestartForceExitStatus = [] }: Properties): string | undefined {
+  if (Restart !== "no") return `Restart=${Restart}`;
+  const codesAndSignals = RestartForceExitStatus as readonly (readonly number[])[];
+  return codesAndSignals.some(({ length }) => length > 0) ? "RestartForceExitStatus=" : undefined;
 }
 
 function parseConditions(properties: Properties): UnitState["conditions"] {

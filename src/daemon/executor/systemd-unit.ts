@@ -15,6 +15,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { findPidFileWriter } from "../../agents/builtin/processes.js";
 import { findBusActivation } from "../../agents/systemd/bus-activation.js";
+import { describeOverridden, describeUpheld, monitoredServices } from "../../agents/systemd/read-back.js";
 import { withReconnect } from "../../agents/systemd/reconnect.js";
 import { ServiceStop } from "../../agents/systemd/service-stop.js";
 import { BusFailure, withDeadline } from "../../agents/systemd/systemd-bus.js";
@@ -47,7 +48,7 @@ import { shellLine, shellQuote } from "../../core/model/shell.js";
 import { processStartTime } from "../../linux/process-start-time.js";
 import type { StartGuards } from "./start-guards.js";
 
-const REREAD_INTERVAL_MS = 100;
+const REREAD_INTERVAL_MS = 20;
 /** How long systemd may take to notice a process exit that the kernel has already reported to us. */
 const EXIT_NOTICE_MS = 2000;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
@@ -66,10 +67,12 @@ export class SystemdExecutor {
   readonly units = new SystemdUnits();
   /** The latest `activatedAt` among each unit and its essential parts when it was last started or monitored. */
   private readonly activations = new Map<string, number>();
+  /** The units for which the cluster has asked for all its settings, so that the readiness test can expect them. */
+  private readonly configured = new Set<string>();
   private readonly actions: Readonly<Record<string, UnitAction>> = {
     start: (unit, limit, params) => this.start(unit, limit, params),
     stop: (unit, limit, params) => this.stop(unit, limit, params),
-    monitor: (unit, limit, params) => this.monitor(unit, limit, params),
+    monitor: (unit, limit, params) => this.monitor(unit, limit, params, params.CRM_meta_is_managed !== "false"),
     probe: (unit, limit, params) => this.probe(unit, limit, params),
     reload: (unit, limit, params) => this.reload(unit, limit, params),
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
@@ -140,13 +143,18 @@ export class SystemdExecutor {
   private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
     const proposedUnits = parseUnits(readProposal((name) => params[name]).otherUnits.join(" "));
     const graph = new UnitGraph(this.units, [...otherUnits(params), ...proposedUnits], deadline);
+    const wasConfigured = this.configured.has(unit);
     const service = await graph.findParts(unit);
+    // A start or a stop may run beside this test.
+    const isConfigured = wasConfigured && this.configured.has(unit) && RUNNING.includes(service.main.state.active);
     const leftover = params.CRM_meta_exclusive === "true" ? await describeLeftover(graph, service) : undefined;
     const problem = await this.findProblem(graph, service, params);
-    if (!leftover) return problem ?? exited(OcfRc.ok, await describeService(graph, service, params));
-    // The protection depends on this, so another problem must not hide it.
-    const { result } = problem ?? exited(OcfRc.degraded, leftover);
-    return { result: result.kind === "exited" ? { ...result, details: { leftover } } : result, pids: [] };
+    const overridden = isConfigured ? describeOverridden(service) : undefined;
+    const warning = leftover ?? overridden ?? (await describeUpheld(graph, service));
+    if (!warning) return problem ?? exited(OcfRc.ok, await describeService(graph, service, params));
+    const { result } = problem ?? exited(OcfRc.degraded, warning);
+    // The protection depends on the leftover, so another problem must not hide it.
+    return { result: leftover && result.kind === "exited" ? { ...result, details: { leftover } } : result, pids: [] };
   }
 
   /**
@@ -211,7 +219,8 @@ export class SystemdExecutor {
     return second;
   }
 
-  private async monitor(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
+  /** With `recovers`, the cluster will act on a failure, so systemd must no longer restart the unit. */
+  private async monitor(unit: string, limit: TimeLimit, params: Values, recovers = false): Promise<UnitResult> {
     const { state, finished, pids } = await this.readState(unit, limit);
     if (!finished) return stillPending(unit, state);
     const isRunning = RUNNING.includes(state.active);
@@ -219,7 +228,7 @@ export class SystemdExecutor {
     const graph = this.graph(params, limit.deadline);
     const service = await graph.findParts(unit);
     if (isRunning) {
-      await this.adoptUnits(service, limit.deadline);
+      await this.adoptUnits(service, recovers, limit.deadline);
       return this.checkParts("monitor", service, { state, pids }, limit);
     }
     if (!isDown(state)) return exited(OcfRc.error, `${unit} is ${state.active}`);
@@ -295,6 +304,7 @@ export class SystemdExecutor {
     const permitError = this.guards?.restorePermit(unit);
     if (permitError && this.guards?.installed.has(unit)) return exited(OcfRc.error, permitError);
     await this.addDropIns(service, limit.deadline);
+    this.configured.add(unit);
     if (isDown(service.main.state)) await startEnabledTriggers(this.units, service, limit);
     const outcome = await this.units.start(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
@@ -306,6 +316,7 @@ export class SystemdExecutor {
   }
 
   private async stop(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
+    this.configured.delete(unit);
     const result = await new ServiceStop(this.units, otherUnits(params), limit).run(unit);
     switch (result.kind) {
       case "pending":
@@ -339,9 +350,10 @@ export class SystemdExecutor {
   }
 
   /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */
-  private async addDropIns({ main, parts, essential }: UnitParts, deadline: number): Promise<void> {
+  private async addDropIns(service: UnitParts, deadline: number): Promise<void> {
+    const { main, parts } = service;
     try {
-      for (const { name } of [main, ...essential]) if (name.endsWith(".service")) addDropIn(name, NO_RESTART);
+      for (const { name } of monitoredServices(service)) addDropIn(name, NO_RESTART);
       for (const unit of [main, ...parts]) await this.addShutdownOrder(unit, deadline);
       for (const { name } of [main, ...parts]) await this.units.reloadIfNeeded(name, deadline);
     } catch (error) {
@@ -357,19 +369,25 @@ export class SystemdExecutor {
   private async addShutdownOrder({ name: unit, state }: Unit, deadline: number): Promise<boolean> {
     if (state.relations.refusesManualStop) return false;
     if (hasDropIn(unit, SHUTDOWN_ORDER) || (await this.units.isAfterDaemon(state, deadline))) return false;
-    addDropIn(unit, SHUTDOWN_ORDER);
-    return true;
+    return addDropIn(unit, SHUTDOWN_ORDER);
   }
 
-  /** Orders the units that the cluster did not start. Errors are ignored, because the service itself is healthy. */
-  private async adoptUnits({ main, parts }: UnitParts, deadline: number): Promise<void> {
+  /**
+   * Adds the drop-ins to units that the cluster did not start, or that have lost them to `systemctl revert`. Errors are
+   * ignored, because the service itself is healthy.
+   */
+  private async adoptUnits(service: UnitParts, recovers: boolean, deadline: number): Promise<void> {
+    const { main, parts } = service;
     try {
       const changed: string[] = [];
+      if (recovers)
+        for (const { name } of monitoredServices(service)) if (addDropIn(name, NO_RESTART)) changed.push(name);
       for (const unit of [main, ...parts]) if (await this.addShutdownOrder(unit, deadline)) changed.push(unit.name);
       for (const unit of changed) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
-      // At worst, systemd stops the unit at shutdown without waiting for the cluster.
+      // The readiness test reports a setting that is not in effect.
     }
+    if (recovers) this.configured.add(main.name);
   }
 
   /** Removes the drop-ins. Errors are ignored, because the stop itself has succeeded. */

@@ -145,7 +145,7 @@ async function kill(processes: readonly number[], unit: string | undefined): Pro
   };
   killAll("SIGSTOP");
   if (unit === undefined) return killAll("SIGKILL");
-  const dropIn = `/run/systemd/system/${unit}.d/zz-quorate-takeover.conf`;
+  const dropIn = `/run/systemd/system/${unit}.d/~quorate-takeover.conf`;
   try {
     mkdirSync(dirname(dropIn), { recursive: true });
     writeFileSync(dropIn, KILL_SETTINGS);

@@ -29,7 +29,7 @@ await inLab(import.meta.url, () => {
     await cluster.load(configuration(lab().powerDirectory, names, "systemd:web"));
     const first = await waitForUnit(undefined);
     const { machine } = cluster.node(first);
-    assert.ok(existsSync(machine.pathInside("/run/systemd/system/web.service.d/50-quorate.conf")));
+    assert.ok(existsSync(machine.pathInside("/run/systemd/system/web.service.d/~quorate-restart.conf")));
 
     const pid = unitPid(machine);
     process.kill(pid ?? 0, "SIGKILL");

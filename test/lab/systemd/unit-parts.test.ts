@@ -98,7 +98,7 @@ function defineTests(): void {
       assert.match(await listActive(lb1, "echo@*"), /^echo@/);
       await lb1.sh("crm --wait resource move shop lb2 --pin");
       assert.equal(await listActive(lb1, "shop.* web.* store.* echo* shared.*"), "shared.service");
-      assert.equal(await lb1.sh("find /run/systemd/system -name '50-quorate*'"), "");
+      assert.equal(await lb1.sh("find /run/systemd/system -name '*quorate*.conf'"), "");
       assert.doesNotMatch(await lb1.sh("crm status full || true"), /Failed Resource Actions/);
     });
 

@@ -6,7 +6,7 @@
  */
 
 import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/addresses/address-operations.js";
-import { traitsOf } from "../../cib/agent-traits.js";
+import { mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import {
   isDegraded,
@@ -234,11 +234,11 @@ function passToHost(context: StepContext, correlationId: number, run: OperationR
 }
 
 /**
- * Returns `spec`, marked as unmanaged if it monitors an unmanaged proxy. An unmanaged proxy is still probed and
- * monitored, but neither may reload it.
+ * Returns `spec`, marked as unmanaged if it monitors an unmanaged proxy or unit. Those are still probed and monitored,
+ * but that must neither reload a proxy nor override the `Restart=` of a unit.
  */
 function withManagedState({ state }: StepContext, spec: OperationSpec): OperationSpec {
-  if (spec.operation !== "monitor" || traitsOf(spec.agent).role !== "proxy") return spec;
+  if (spec.operation !== "monitor" || (traitsOf(spec.agent).role !== "proxy" && !mayBeUnit(spec.agent))) return spec;
   const isUnmanaged = unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(spec.resource));
   return isUnmanaged ? { ...spec, params: { ...spec.params, CRM_meta_is_managed: "false" } } : spec;
 }

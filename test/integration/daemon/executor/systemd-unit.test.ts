@@ -219,7 +219,7 @@ test("start installs and loads the Restart=no drop-in, and stop removes it", {
   skip,
 }, async (context) => {
   const { run, systemd, runtimeUnits } = await setUp(context, { "web.service": {}, "web.socket": {} });
-  const dropIn = join(runtimeUnits, "web.service.d/50-quorate.conf");
+  const dropIn = join(runtimeUnits, "web.service.d/~quorate-restart.conf");
   await run("start");
   assert.ok(existsSync(dropIn));
   await run("start");

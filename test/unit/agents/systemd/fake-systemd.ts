@@ -260,7 +260,7 @@ class FakeUnit {
 
   private onDisk(): string {
     try {
-      return readFileSync(join(this.runtimeUnits, `${this.name}.d`, "50-quorate.conf"), "utf8");
+      return readFileSync(join(this.runtimeUnits, `${this.name}.d`, "~quorate-restart.conf"), "utf8");
     } catch {
       return "";
     }

@@ -102,7 +102,7 @@ test("from the start to the stop, the cluster watches the unit and systemd does 
   const { run, directory, reloads } = unitIn(context, {});
   const dropIn = (name: string) => readFileSync(join(directory, "web.service.d", name), "utf8");
   assert.deepEqual((await run("start")).pids, [process.pid]);
-  assert.match(dropIn("50-quorate.conf"), /^Restart=no$/m);
+  assert.match(dropIn("~quorate-restart.conf"), /^Restart=no$/m);
   assert.match(dropIn("50-quorate-shutdown.conf"), /^Before=quorate-resources.target$/m);
   assert.equal(reloads.callCount(), 1);
   await run("stop");

@@ -1,6 +1,6 @@
 /** Operations on a service of several units. The lab test of this name runs real systemd. */
 import assert from "node:assert/strict";
-import { chmodSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
@@ -50,7 +50,7 @@ const wanting = (database: object): Units => ({
 });
 
 /** Jobs finish at once and affect only their own unit. With `isStuck`, a unit keeps its state. */
-async function run(context: TestContext, operation: string, initial: Units, params: Values = {}) {
+function host(context: TestContext, initial: Units) {
   const directory = temporaryDirectory(context);
   process.env.QUORATE_SYSTEMD_RUN = directory;
   const units: Units = { ...initial, "multi-user.target": SPECIAL };
@@ -67,11 +67,18 @@ async function run(context: TestContext, operation: string, initial: Units, para
   };
   context.mock.method(SystemdBus.prototype, "call", reply);
   const agent = { class: "systemd", type: Object.keys(initial)[0] ?? "" } as const;
-  const spec = { resource: "r", agent, operation, interval: 0, timeoutMs: 1, params };
-  const { result, pids } = await new SystemdExecutor().run(spec);
-  const outcome = `${result.kind === "exited" ? result.rc : result.kind} ${exitReason(result, 1)}`.trim();
-  const leftover = result.kind === "exited" ? result.details?.leftover : undefined;
-  return { outcome, leftover, jobs: [...new Set(jobs)].join(" "), pids, directory };
+  const executor = new SystemdExecutor();
+  const execute = async (operation: string, params: Values = {}, timing = { interval: 0, timeoutMs: 1 }) => {
+    const { result, pids } = await executor.run({ resource: "r", agent, operation, params, ...timing });
+    const outcome = `${result.kind === "exited" ? result.rc : result.kind} ${exitReason(result, 1)}`.trim();
+    const leftover = result.kind === "exited" ? result.details?.leftover : undefined;
+    return { outcome, leftover, jobs: [...new Set(jobs)].join(" "), pids, directory };
+  };
+  return { units, directory, execute };
+}
+
+function run(context: TestContext, operation: string, initial: Units, params: Values = {}) {
+  return host(context, initial).execute(operation, params);
 }
 
 /** In both tables, the first word of the title is the operation. */
@@ -152,6 +159,11 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["monitor with only the socket active", activated(DOWN), /^1 .* but app.socket is active/],
   ["monitor with a socket that is a resource", activated(DOWN), /^7$/, managing("app.socket")],
   ["ready with a unit that upholds it", { "a.service": { UpheldBy: ["b.service"] } }, /^190 b.service would start a/],
+  [
+    "ready with an umbrella that upholds its part",
+    database({ UpheldBy: ["db.service"] }),
+    /^190 db.service restarts db@a.service through Upholds=/,
+  ],
   ["ready with a stopped upholder", { "a.service": { UpheldBy: ["b.service"] }, "b.service": DOWN }, /^0 /],
   ["ready with KillMode=process", { "a.service": { KillMode: "process" } }, /^0 .*child processes outlast a stop/],
   [
@@ -225,6 +237,46 @@ for (const [title, units, expected, params] of OUTCOMES) {
     assert.match((await run(context, title.split(" ")[0] ?? "", units, params)).outcome, expected);
   });
 }
+
+const ORDERED = { Before: ["quorate-resources.target"] };
+const RECURRING = { interval: 10_000, timeoutMs: 5000 };
+
+for (const [setting, properties, expected] of [
+  ["nothing", { ...ORDERED, Restart: "no", RestartForceExitStatus: [[], []] }, /^0 /],
+  ["Restart=", { ...ORDERED, Restart: "always" }, /^190 db@a.service still has Restart=always/],
+  ["RestartForceExitStatus=", { ...ORDERED, RestartForceExitStatus: [[], [9]] }, /^190 .* has RestartForceExitStatus=/],
+  ["the order", {}, /^190 db@a.service lacks Before=quorate-resources.target/],
+] as const) {
+  test(`after a start, the readiness test reports that another file overrides ${setting}`, async (context) => {
+    const { execute } = host(context, database(properties, ORDERED));
+    assert.match((await execute("ready")).outcome, /^0 /);
+    await execute("start");
+    assert.match((await execute("ready")).outcome, expected);
+  });
+}
+
+test("only the monitor of a managed unit overrides Restart=, and it replaces the file of 0.9.0", async (context) => {
+  const { directory, execute } = host(context, { "app.service": {} });
+  const dropIns = join(directory, "app.service.d");
+  mkdirSync(dropIns);
+  writeFileSync(join(dropIns, "50-quorate.conf"), "[Service]\nRestart=no\n");
+  await execute("monitor");
+  await execute("monitor", { CRM_meta_is_managed: "false" }, RECURRING);
+  assert.deepEqual(readdirSync(dropIns), ["50-quorate-shutdown.conf", "50-quorate.conf"]);
+  await execute("monitor", {}, RECURRING);
+  assert.deepEqual(readdirSync(dropIns), ["50-quorate-shutdown.conf", "~quorate-restart.conf"]);
+  assert.match(readFileSync(join(dropIns, "~quorate-restart.conf"), "utf8"), /^RestartForceExitStatus=$/m);
+  writeFileSync(join(dropIns, "50-quorate.conf"), "");
+  await execute("stop");
+  assert.deepEqual(readdirSync(directory), []);
+});
+
+test("a monitor does not wait a second for the end of the cleanup after a crash", async (context) => {
+  const { units, execute } = host(context, { "db.service": { ActiveState: "deactivating", SubState: "stop" } });
+  const monitor = execute("monitor", {}, { ...RECURRING, timeoutMs: 900 });
+  setImmediate(() => Object.assign(units, { "db.service": FAILED }));
+  assert.match((await monitor).outcome, /^7 db.service is failed/);
+});
 
 test("a more urgent warning does not hide that a stop leaves processes running", async (context) => {
   const { outcome, leftover } = await run(context, "ready", wrapping({}, ENABLED), EXCLUSIVE);

@@ -7,6 +7,7 @@ import type { Millis } from "../../../../core/model/duration.js";
 import { errorSummary } from "../../../../core/model/invariant.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
 import { shellQuote } from "../../../../core/model/shell.js";
+import { describeMissingOrder } from "../../../systemd/read-back.js";
 import { ServiceStop, type StopResult } from "../../../systemd/service-stop.js";
 import { BusFailure } from "../../../systemd/systemd-bus.js";
 import { TimeLimit } from "../../../systemd/time-limit.js";
@@ -207,8 +208,14 @@ export class UnitRunner implements ServerRunner {
   private async extendStopTimeout(call: AgentCall): Promise<void> {
     const { name } = this.unit;
     if (listDrainedAddresses().length === 0 || (await this.summary(call)).active !== "deactivating") return;
-    addDropIn(name, drainTimeout(call.remainingMs));
-    await askSystemd(call, (deadline) => this.systemd.reloadIfNeeded(name, deadline));
+    const { remainingMs } = call;
+    addDropIn(name, drainTimeout(remainingMs));
+    const { timeouts } = await askSystemd(call, async (deadline) => {
+      await this.systemd.reloadIfNeeded(name, deadline);
+      return (await this.systemd.stateAndService(name, deadline)).service;
+    });
+    if (timeouts && timeouts.stopMs < remainingMs)
+      call.log(`${name} keeps its TimeoutStopSec, which may cut the drain: see 'systemctl cat ${shellQuote(name)}'`);
   }
 
   /**
@@ -307,6 +314,8 @@ export class UnitRunner implements ServerRunner {
       if (call.loadState("unit") === undefined) return;
       addDropIn(unit.name, SHUTDOWN_ORDER);
       await systemd.reloadIfNeeded(unit.name, deadline);
+      const problem = describeMissingOrder(unit.name, await systemd.state(unit.name, deadline));
+      if (problem) call.log(problem);
     });
   }
 
