@@ -26,6 +26,7 @@ export type DebianImage =
   | "systemd"
   | "pacemaker"
   | "services"
+  | "storage"
   | "certbot"
   | "host-tools"
   | "idle"

@@ -5,7 +5,7 @@ import MarkdownIt from "markdown-it";
 import { LabError } from "../common/command.js";
 import { PROJECT } from "../common/project.js";
 
-const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab(?: with (certbot))?(, also as a pair)? -->$/m;
+const PAGE_MARKER = /^<!-- tested in the (plain|systemd) lab(?: with (certbot|storage))?(, also as a pair)? -->$/m;
 const HIDDEN_STEP = /^\s*<!-- lab:(.*?)-->\s*$/s;
 const ATTRIBUTES = ["on", "file", "keys", "exit", "terminal", "answer", "wait", "any-node", "untested"];
 

@@ -7,7 +7,7 @@
  *
  * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
  * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb. A further `--certbot` gives them
- * certbot and nginx.
+ * certbot and nginx, and `--storage` gives them PostgreSQL, Debian's resource agents and an empty shared disk.
  *
  * With `--cloud`, the machines are servers of a cloud with a stand-in for Hetzner's API, which `cloud` controls.
  *
@@ -32,21 +32,24 @@ import { Cloud, DRIVER_OPTIONS, FLOATING_IPS } from "../services/cloud.js";
 import { READ_ONLY_TOKEN } from "../services/hetzner-api.js";
 import { SystemdCluster } from "../systemd/cluster.js";
 import { prepareSystemdLab, whySystemdLabUnavailable } from "../systemd/host.js";
+import { SHARED_DISK } from "../systemd/init.js";
 import { executeCloudCommand } from "./cloud-command.js";
 import { executeDevicesCommand } from "./devices-command.js";
 import { commandScript, serveCommand } from "./lab-command.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
+const IMAGES = ["certbot", "storage"] as const;
+const SHARED_DISK_BYTES = 512 * 2 ** 20;
 
 const args = process.argv.slice(2);
 const useSystemd = args[0] === "--systemd";
 const bare = useSystemd && args[1] === "--bare";
-const hasCertbot = bare && args[2] === "--certbot";
+const image = bare ? IMAGES.find((name) => args[2] === `--${name}`) : undefined;
 const useCloud = args[0] === "--cloud";
 const useDevices = args[0] === "--devices";
 /** The remaining arguments, such as `-c COMMAND`, are passed on to bash. */
-const bashArgs = args.slice([useSystemd, bare, hasCertbot, useCloud, useDevices].filter(Boolean).length);
+const bashArgs = args.slice([useSystemd, bare, image, useCloud, useDevices].filter(Boolean).length);
 
 /** The `on` command. Restores the working directory if it exists, because entering a mount namespace resets it to /. */
 const ON_SCRIPT = `#!/bin/sh
@@ -70,7 +73,7 @@ async function launch(): Promise<number> {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
-  if (useSystemd) await prepareSystemdLab({ image: hasCertbot ? "certbot" : "systemd" });
+  if (useSystemd) await prepareSystemdLab({ image: image ?? "systemd" });
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-"));
   try {
     return await runIsolated(fileURLToPath(import.meta.url), args, {
@@ -113,7 +116,8 @@ async function startIdleNodes(lab: Lab): Promise<Machine[]> {
 }
 
 async function startSystemdNodes(lab: Lab): Promise<Machine[]> {
-  const cluster = await SystemdCluster.boot(lab, NODES.length);
+  const disk = image === "storage" ? await lab.addSharedDisk("shared-disk.img", SHARED_DISK_BYTES) : undefined;
+  const cluster = await SystemdCluster.boot(lab, NODES.length, disk);
   // A script writes its own configuration, which `systemctl start` would not load into a running HAProxy.
   for (const node of cluster.nodes) await node.sh("systemctl stop haproxy");
   if (!bare) await cluster.setUp(TIMING_PROFILES.default);
@@ -171,6 +175,7 @@ function welcomeText(machines: readonly Machine[], directory: string): string {
     "Unplug and reconnect a node: ip link set lb1 down; ip link set lb1 up",
     "List all power operations:   cat $LAB/power/history",
     ...(useSystemd ? ["Files for the nodes:         $LAB/shared is /lab on every node, and contains quorate.deb"] : []),
+    ...(image === "storage" ? [`Shared disk:                 ${SHARED_DISK}`] : []),
     ...(useCloud
       ? [
           `Floating IPs:                ${FLOATING_IPS.join(" ")}`,

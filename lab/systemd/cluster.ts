@@ -8,9 +8,10 @@ import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { RunningCluster } from "../cluster/running-cluster.js";
 import { LONG_TOKEN_MS, requireSuitableToken } from "../cluster/token.js";
 import { LabError } from "../common/command.js";
+import type { SharedDisk } from "../devices/shared-disk.js";
 import type { Lab } from "../lab.js";
 import { systemdHost } from "./host.js";
-import { POWER_DIRECTORY } from "./init.js";
+import { POWER_DIRECTORY, type SharedPaths } from "./init.js";
 import { PACKAGE_NAME, SystemdNode } from "./node.js";
 
 export class SystemdCluster extends RunningCluster<SystemdNode> {
@@ -22,13 +23,14 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
     super(nodes);
   }
 
-  /** Boots the nodes, without installing anything. */
-  static async boot(lab: Lab, size = 3): Promise<SystemdCluster> {
+  /** Boots the nodes, without installing anything. They see `disk` as `SHARED_DISK`. */
+  static async boot(lab: Lab, size = 3, disk?: SharedDisk): Promise<SystemdCluster> {
     const shared = join(lab.settings.directory, "shared");
     mkdirSync(shared);
     copyFileSync(systemdHost().packageFile, join(shared, PACKAGE_NAME));
+    const paths: SharedPaths = { shared, power: lab.powerDirectory, disk: disk?.device };
     const nodes = Array.from({ length: size }, (_, index) => {
-      return new SystemdNode(lab.addMachine(`lb${index + 1}`, "node"), { shared, power: lab.powerDirectory });
+      return new SystemdNode(lab.addMachine(`lb${index + 1}`, "node"), paths);
     });
     await Promise.all(nodes.map((node) => node.powerOn()));
     return new SystemdCluster(nodes, shared);

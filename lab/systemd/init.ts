@@ -2,17 +2,28 @@
  * Boots systemd as PID 1 of a lab machine, following systemd's "Container Interface". The root file system is an
  * overlay of the base image on the machine's disk, so it survives reboots and power cuts.
  *
- * Never: the machine changes the host. It has no real devices, /sys and /proc/sys are read-only except for its own
- * network settings, and it cannot set the clock or load modules.
+ * Never: the machine changes the host. Its only real device is the lab's shared disk, /sys and /proc/sys are read-only
+ * except for its own network settings, and it cannot set the clock or load modules.
  */
 import { mkdtempSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Init, Machine } from "../namespaces/machine.js";
 import { systemdHost } from "./host.js";
 
 /** Where the nodes see the lab's shared directory and the power switch. */
 export const SHARED_DIRECTORY = "/lab";
 export const POWER_DIRECTORY = "/run/power";
+
+/** The stable name of the shared disk on every node. */
+export const SHARED_DISK = "/dev/disk/by-id/wwn-0x6001405d1c0a7e21";
+
+/** The lab's paths of what all nodes share. */
+export interface SharedPaths {
+  readonly shared: string;
+  readonly power: string;
+  /** A loop device. */
+  readonly disk?: string | undefined;
+}
 
 export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -31,6 +42,11 @@ mount -o remount,bind,ro proc/sys
 mount --bind -o ro /sys sys
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
+if [ -n "$LAB_SHARED_DISK" ]; then
+  cp -a "$LAB_SHARED_DISK" dev
+  mkdir -p .${dirname(SHARED_DISK)}
+  ln -s "../../\${LAB_SHARED_DISK##*/}" .${SHARED_DISK}
+fi
 mkdir dev/pts
 mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
@@ -60,10 +76,10 @@ exec unshare --cgroup sh -ec '
 `;
 
 /**
- * Returns the init that boots the machine with systemd. The directories are paths in the lab. Files below `root` on the
- * machine's disk appear in its root file system.
+ * Returns the init that boots the machine with systemd. Files below `root` on the machine's disk appear in its root file
+ * system.
  */
-export function systemdInit(machine: Machine, directories: { shared: string; power: string }): Init {
+export function systemdInit(machine: Machine, paths: SharedPaths): Init {
   const { image, cgroup } = systemdHost();
   return {
     script: BOOT_SCRIPT,
@@ -71,8 +87,9 @@ export function systemdInit(machine: Machine, directories: { shared: string; pow
       PATH,
       LAB_DISK: machine.disk,
       LAB_IMAGE: image,
-      LAB_SHARED: directories.shared,
-      LAB_POWER: directories.power,
+      LAB_SHARED: paths.shared,
+      LAB_POWER: paths.power,
+      LAB_SHARED_DISK: paths.disk ?? "",
     },
     // A new cgroup for every boot, because a power cut leaves the units' cgroups behind.
     prepare: (pid) => writeFileSync(join(mkdtempSync(join(cgroup, `${machine.name}-`)), "cgroup.procs"), `${pid}\n`),

@@ -9,7 +9,7 @@ import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT, type Program } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
-import { SHARED_DIRECTORY, systemdInit } from "./init.js";
+import { SHARED_DIRECTORY, type SharedPaths, systemdInit } from "./init.js";
 
 export const PACKAGE_NAME = "quorate.deb";
 
@@ -29,9 +29,9 @@ export class SystemdNode extends ClusterNode {
   /** How often the machine has booted, for any reason. */
   boots = 0;
 
-  constructor(machine: Machine, directories: { shared: string; power: string }) {
+  constructor(machine: Machine, paths: SharedPaths) {
     super(machine);
-    machine.init = systemdInit(machine, directories);
+    machine.init = systemdInit(machine, paths);
     machine.boot = async () => {
       this.boots++;
     };
