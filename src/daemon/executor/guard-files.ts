@@ -12,8 +12,19 @@ import { replaceFile, syncDirectory } from "../store/durable-file.js";
 /** An empty assertion resets all earlier ones, so the name sorts after the override.conf of `systemctl edit`. */
 export const GUARD_DROP_IN = "zz-quorate-guard.conf";
 
+/** systemd/quorate-guard-generator gives a guarded unit such a drop-in for each unit that it has taken out of the boot. */
+const WITHHELD_DROP_IN = /^quorate-withholds-(.+)\.conf$/;
+
+/** Returns a unit that the boot leaves out because it needs the guarded unit that has these drop-ins. */
+export function findWithheldUnit(dropIns: readonly string[]): string | undefined {
+  return dropIns.flatMap((name) => WITHHELD_DROP_IN.exec(name)?.[1] ?? [])[0];
+}
+
 /** The *owners* of a guarded unit are the main units of the resources whose permits let it start. */
 export type OwnersByUnit = ReadonlyMap<string, readonly string[]>;
+
+/** The result of a start without a permit: an error, or success without any effect. */
+export type Refusal = "fail" | "skip";
 
 /** All methods throw file system errors. */
 export class GuardFiles {
@@ -46,8 +57,7 @@ export class GuardFiles {
     const guards = new Map<string, readonly string[]>();
     for (const entry of listDirectory(localUnitDirectory()).filter((name) => name.endsWith(".d"))) {
       const unit = entry.slice(0, -".d".length);
-      const text = unlessThrown(() => readFileSync(dropInPath(unit), "utf8")) ?? "";
-      const owners = [...text.matchAll(/^AssertPathExists=\|?(.*)$/gm)].flatMap(([, path = ""]) =>
+      const owners = [...readDropIn(unit).matchAll(/^AssertPathExists=\|?(.*)$/gm)].flatMap(([, path = ""]) =>
         path.startsWith(this.permitPrefix) ? path.slice(this.permitPrefix.length) : [],
       );
       if (owners.length > 0) guards.set(unit, owners);
@@ -55,16 +65,23 @@ export class GuardFiles {
     return guards;
   }
 
+  refusalOf(unit: string): Refusal {
+    return /^ConditionPathExists=/m.test(readDropIn(unit)) ? "skip" : "fail";
+  }
+
   /** Writes the drop-in durably, because fencing cuts the power. */
-  async writeDropIn(unit: string, owners: readonly string[]): Promise<void> {
+  async writeDropIn(unit: string, owners: readonly string[], refusal: Refusal = "fail"): Promise<void> {
     // Of the assertions that begin with a pipe, one suffices.
     const operator = owners.length > 1 ? "|" : "";
+    const tests = owners.map((owner) => `PathExists=${operator}${this.permitPrefix}${owner}`);
     const lines = [
       "# This unit starts only on the node where the cluster runs it (quorated).",
       "# To start it without the cluster, make sure that no other node runs it, and create the file below:",
       "#   install -D /dev/null FILE",
       "[Unit]",
-      ...owners.map((owner) => `AssertPathExists=${operator}${this.permitPrefix}${owner}`),
+      // systemd tests the conditions first.
+      ...(refusal === "skip" ? tests.map((test) => `Condition${test}`) : []),
+      ...tests.map((test) => `Assert${test}`),
     ];
     const file = dropInPath(unit);
     // A recursive mkdir would report a read-only file system as ENOENT.
@@ -82,6 +99,10 @@ export class GuardFiles {
 
 function dropInPath(unit: string): string {
   return join(localUnitDirectory(), `${unit}.d`, GUARD_DROP_IN);
+}
+
+function readDropIn(unit: string): string {
+  return unlessThrown(() => readFileSync(dropInPath(unit), "utf8")) ?? "";
 }
 
 function listDirectory(path: string): string[] {

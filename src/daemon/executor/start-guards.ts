@@ -17,7 +17,7 @@ import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { StartGuard } from "../../core/protocol/host-io.js";
-import { GUARD_DROP_IN, GuardFiles, type OwnersByUnit } from "./guard-files.js";
+import { findWithheldUnit, GUARD_DROP_IN, GuardFiles, type OwnersByUnit, type Refusal } from "./guard-files.js";
 
 /** A service can gain a part, and `systemctl revert` deletes a drop-in. Neither causes an event. */
 const REFRESH_INTERVAL_MS: Millis = 30_000;
@@ -26,8 +26,13 @@ const REFRESH_TIMEOUT_MS: Millis = 90_000;
 type Setting = Omit<StartGuard, "agent">;
 /** The setting of each resource's main unit. */
 type Settings = ReadonlyMap<string, Setting>;
-/** Why the guard of a main unit is incomplete, and the remedy. */
+/** The problem with the guard of each main unit, and its remedy. */
 type Problems = Map<string, string>;
+
+interface PlannedGuard {
+  readonly owners: readonly string[];
+  readonly refusal: Refusal;
+}
 
 /** A unit that belongs to at least one resource. */
 interface Member {
@@ -102,10 +107,9 @@ export class StartGuards {
     return owners.length > 0 && owners.every((owner) => mains.includes(owner) && asserted.includes(owner));
   }
 
-  /** Returns why the service with this main unit is not fully guarded, and the remedy. Undefined if it is, or need not be. */
+  /** Returns the problem with the guards of the service that has this main unit, and the remedy. */
   problemOf(unit: string): string | undefined {
-    const problem = this.settings?.get(unit)?.dropIn === "install" ? this.problems.get(unit) : undefined;
-    return problem && `other units can start ${unit} outside the cluster's control: ${problem}`;
+    return this.settings?.get(unit)?.dropIn === "install" ? this.problems.get(unit) : undefined;
   }
 
   /** Brings the files in line with the settings, after any refresh that is running. Never rejects. */
@@ -120,7 +124,7 @@ export class StartGuards {
       this.problems = await withReconnect(() => this.updateDropIns(settings, limit.deadline), limit).catch((error) => {
         this.warn(`could not update the start guards of units: ${errorSummary(error)}`);
         const unguarded = [...settings.keys()].filter((unit) => this.isOutdated(unit));
-        return new Map(unguarded.map((unit) => [unit, describeError(error)]));
+        return new Map(unguarded.map((unit) => [unit, describeError(unit, error)]));
       });
       for (const [unit, { isPermitted }] of this.settings ?? []) this.setPermit(unit, isPermitted);
     });
@@ -151,17 +155,19 @@ export class StartGuards {
   private async updateDropIns(settings: Settings, deadline: number): Promise<Problems> {
     const problems: Problems = new Map();
     const existing = this.files.readDropIns();
-    const wanted = new Map([...selectKept(existing, settings), ...(await this.plan(settings, problems, deadline))]);
-    for (const unit of new Set([...wanted.keys(), ...existing.keys()])) {
-      const owners = wanted.get(unit);
+    const kept = selectKept(existing, settings);
+    const planned = await this.plan(settings, problems, deadline);
+    for (const unit of new Set([...planned.keys(), ...existing.keys()])) {
+      const guard = planned.get(unit);
+      const present = { owners: existing.get(unit), refusal: this.files.refusalOf(unit) };
       try {
-        if (deepEqual(owners, existing.get(unit))) continue;
-        if (owners) await this.files.writeDropIn(unit, owners);
+        if (guard ? deepEqual(guard, present) : kept.has(unit)) continue;
+        if (guard) await this.files.writeDropIn(unit, guard.owners, guard.refusal);
         else await this.files.removeDropIn(unit);
         this.needsReload = true;
       } catch (error) {
         this.warn(`could not update the start guard of ${unit}: ${errorSummary(error)}`);
-        for (const owner of owners ?? []) problems.set(owner, describeError(error));
+        for (const owner of guard?.owners ?? []) problems.set(owner, describeError(owner, error));
       }
     }
     await this.load(this.files.readDropIns(), deadline);
@@ -183,8 +189,12 @@ export class StartGuards {
   }
 
   /** Returns the guards to install, and adds to `problems`. */
-  private async plan(settings: Settings, problems: Problems, deadline: number): Promise<OwnersByUnit> {
-    const guards = new Map<string, readonly string[]>();
+  private async plan(
+    settings: Settings,
+    problems: Problems,
+    deadline: number,
+  ): Promise<ReadonlyMap<string, PlannedGuard>> {
+    const guards = new Map<string, PlannedGuard>();
     const mains = [...settings.keys()];
     const isGuarded = (main: string) => settings.get(main)?.dropIn === "install";
     if (!mains.some(isGuarded)) return guards;
@@ -192,16 +202,15 @@ export class StartGuards {
     for (const { unit, services } of await this.findMembers(mains, deadline)) {
       if (!services.some(isGuarded)) continue;
       const target = await findRequiringTarget(graph, unit);
-      if (target) {
-        const problem = `${target.name} requires ${unit.name}; remove that dependency, for a mount with noauto in /etc/fstab`;
-        for (const main of services) problems.set(main, problem);
-        continue;
-      }
+      const problem = describeBootDependency(unit, target);
+      if (problem) for (const main of services) problems.set(main, problem);
       // A socket fails if its service is refused. The stop of the socket's resource stops that service too.
       const triggers = unit.state.relations.triggeredBy.filter(
         (name) => (settings.get(name)?.dropIn ?? "remove") !== "remove",
       );
-      guards.set(unit.name, [...new Set([...services, ...triggers])].sort());
+      // The generator has not removed this dependency, or has yet to see the guard. A failure would end the boot.
+      const refusal = target ? "skip" : "fail";
+      guards.set(unit.name, { owners: [...new Set([...services, ...triggers])].sort(), refusal });
     }
     return guards;
   }
@@ -248,6 +257,16 @@ function ignoreInvalidName(error: unknown): undefined {
   throw error;
 }
 
-function describeError(error: unknown): string {
-  return `its start guard could not be installed (${errorSummary(error)})`;
+/** Returns how the boot asks for a guarded unit, and the remedy. `target` is the basic unit that requires it, if any. */
+function describeBootDependency({ name, state }: Unit, target: Unit | undefined): string | undefined {
+  const remedy = "remove that dependency, for a mount with noauto in /etc/fstab";
+  if (target) return `${target.name} requires ${name}, which only the cluster may start: ${remedy}`;
+  const withheld = findWithheldUnit(state.dropIns);
+  if (withheld === undefined) return undefined;
+  if (withheld === name) return `the boot asks for ${name}, which only the cluster may start: ${remedy}`;
+  return `the boot leaves out ${withheld}, because that needs ${name}, which only the cluster may start: make it a resource too, and give a mount noauto in /etc/fstab`;
+}
+
+function describeError(unit: string, error: unknown): string {
+  return `other units can start ${unit} outside the cluster's control: its start guard could not be installed (${errorSummary(error)})`;
 }

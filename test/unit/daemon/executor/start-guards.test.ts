@@ -139,10 +139,18 @@ test("of two resources with one unit, either permits it", async (context) => {
   assert.deepEqual(files.listPermits(), ["db.service"]);
 });
 
-test("a unit that the boot requires gets a warning instead of a guard", async (context) => {
-  const { set, run } = openHost(context);
-  assert.deepEqual(await set(guard("data.mount")), {});
-  assert.match(await run("ready", "data.mount"), /^190 .*local-fs.target requires data.mount/);
+test("a guard skips its unit for as long as the boot requires that", async (context) => {
+  const units = { ...UNITS };
+  const { guards, files, set, run, directory } = openHost(context, units);
+  const readGuard = () => readFileSync(join(directory, "data.mount.d", GUARD_DROP_IN), "utf8");
+  await files.writeDropIn("data.mount", ["data.mount"]);
+  assert.deepEqual(await set(guard("data.mount")), { "data.mount": ["data.mount"] });
+  assert.ok(readGuard().includes(`\nConditionPathExists=${directory}/may-start/data.mount\n`));
+  assert.match(await run("ready", "data.mount"), /^190 local-fs.target requires data.mount/);
+  units["data.mount"] = { DropInPaths: [GUARD_DROP_IN, "quorate-withholds-data-cache.mount.conf"] };
+  await guards.refresh();
+  assert.doesNotMatch(readGuard(), /Condition/);
+  assert.match(await run("ready", "data.mount"), /^190 the boot leaves out data-cache.mount, .*noauto in .etc.fstab/);
 });
 
 test("a guard that cannot be written is a warning until it can", async (context) => {
@@ -179,7 +187,7 @@ const DEPENDENCIES: readonly (readonly [title: string, web: object, others: type
   ],
   ["wants it where it is not installed", WANTS_DB, { "db.service": { LoadState: "not-found", Asserts: [] } }, /^0 /],
   ["wants it where it is exempt from the guard", WANTS_DB, { "db.service": { Asserts: [] } }, REFUSED],
-  ["wants it where the boot requires it", WANTS_DB, { "db.service": { RequiredBy: ["local-fs.target"] } }, REFUSED],
+  ["wants it where the boot requires it", WANTS_DB, { "db.service": { RequiredBy: ["local-fs.target"] } }, /^0 /],
   ["requires it", { Requires: ["db.service"] }, {}, REFUSED],
   ["is bound to it", { BindsTo: ["db.service"] }, {}, REFUSED],
   ["upholds it", { Upholds: ["db.service"] }, { "db.service": { UpheldBy: ["web.service"] } }, REFUSED],
