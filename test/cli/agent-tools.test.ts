@@ -120,7 +120,7 @@ test("crm_node removes a stopped node", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"},{"kind":"quorum","set":{"two_node":"true"},"remove":[]}';
   assert.equal(
     await runCommandLine("crm_node -R lb3 -f"),
-    `INFO: removed lb3 from the cluster\nINFO: enabled two_node: either node has quorum alone\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
+    `INFO: removed lb3 from the cluster\nINFO: enabled two_node: either node has quorum alone\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\n> {"kind":"get-history"}\nexit 0`,
   );
 });
 

@@ -548,6 +548,7 @@ $ crm node delete lb3 -F
 ! INFO: enabled two_node: either node has quorum alone
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
 > {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"},{"kind":"quorum","set":{"two_node":"true"},"remove":[]}],"force":true,"comment":"crm node delete lb3 -F"}
+> {"kind":"get-history"}
 $ crm cluster remove lb9 -F
 ! ERROR: cluster.remove: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105

@@ -1,10 +1,12 @@
 /** `crm node delete` and `crm cluster remove`: remove stopped nodes from the cluster. */
 
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { waitForRotation } from "./key-rotation.js";
 import { requireNode } from "./object-names.js";
 import { withPairQuorum } from "./pair-quorum.js";
-import type { CommandContext } from "./session.js";
+import { describeRemainingGuards, type GuardedUnits, guardedUnits } from "./remaining-guards.js";
+import type { CommandContext, Session } from "./session.js";
 
 /**
  * Removes all nodes in one change, so that the key rotation waits for none of them. With `--force`, also deletes the
@@ -22,6 +24,17 @@ export async function removeNodes({ session, line }: CommandContext, names: read
   if (message) session.info(message);
   session.info(`removed ${nodes.join(" ")} from the cluster`);
   if (note) session.info(note);
+  for (const warning of describeRemainingGuards(nodes, await findGuardedUnits(session, state.revision)))
+    session.warn(warning);
   await waitForRotation(session);
   return ExitCode.ok;
+}
+
+/** The history only adds to the advice, so the removal does not depend on it. */
+async function findGuardedUnits(session: Session, current: Revision): Promise<GuardedUnits> {
+  const history = await session.revisions().catch(() => []);
+  return guardedUnits(
+    current.configuration,
+    history.map(({ configuration }) => configuration),
+  );
 }
