@@ -7,6 +7,7 @@
 #   debian-image.sh services    the same as systemd, plus logrotate, and nginx, Apache, keepalived and PostgreSQL, which are
 #                               not enabled. The packages of the three proxies are in apt's cache
 #   debian-image.sh storage     the same as systemd, plus Debian's resource agents, and PostgreSQL, which is not enabled
+#   debian-image.sh storage-pacemaker  the same as storage, plus Pacemaker and corosync, which are not enabled
 #   debian-image.sh certbot     the same as systemd, plus certbot, and nginx, which is not enabled
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
@@ -45,8 +46,15 @@ case "$*" in
   storage)
     base=$("$0" systemd)
     suite=${base##*/}
-    packages=e2fsprogs,postgresql,psmisc,resource-agents
+    # The agent Filesystem refuses to run without modprobe.
+    packages=e2fsprogs,kmod,postgresql,psmisc,resource-agents
     disabled_units=(postgresql)
+    ;;
+  storage-pacemaker)
+    base=$("$0" storage)
+    suite=${base##*/}
+    packages=corosync,pacemaker,pacemaker-cli-utils
+    disabled_units=(corosync pacemaker)
     ;;
   pacemaker)
     base=$("$0" systemd)
@@ -109,7 +117,7 @@ case "$*" in
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|storage|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|storage|storage-pacemaker|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac

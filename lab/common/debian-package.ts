@@ -27,6 +27,7 @@ export type DebianImage =
   | "pacemaker"
   | "services"
   | "storage"
+  | "storage-pacemaker"
   | "certbot"
   | "host-tools"
   | "idle"
