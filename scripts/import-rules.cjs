@@ -16,6 +16,7 @@ const CORE = [
   "addresses/handover",
   "resources/fencing",
   "resources/scheduler",
+  "storage",
   "health/probe",
   "addresses/providers",
   "health/survey",

@@ -36,6 +36,7 @@ export const HOST_QUERIES = [
   "try-driver",
   "try-fence-agent",
   "inspect-keepalived",
+  "inspect-disks",
 ] as const;
 export const HOST_CHANGES = [
   "retire",
@@ -62,6 +63,7 @@ export const HOST_CHANGES = [
  * | `try-ports`       | A list of `PortRequest`   | A list of `PortAttempt`                                      |
  * | `try-driver`      | A `DriverCall`            | A `DriverResult`. Not for `assign`. The subject has a secret |
  * | `try-fence-agent` | A `FenceAgentSpec`        | A `FenceAgentResult`. Switches nothing. The subject is secret|
+ * | `inspect-disks`   | A `DiskQuery`             | `DiskFacts`. Mounts nothing, and writes nothing              |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |

@@ -29,6 +29,7 @@ const HOST_QUERY_ACTIONS: Partial<Record<RequestOf<"inspect-host">["task"], stri
   "test-alert": "test alerts",
   "try-driver": "run a driver",
   "try-fence-agent": "try a fence device",
+  "inspect-disks": "test a disk",
 };
 
 /** Returns a refusal if the request is reserved for root and the caller is not root, and otherwise undefined. */

@@ -13,6 +13,7 @@ import {
 } from "../../agents/host-programs.js";
 import { findUntrustedMatch, readMatchingFiles } from "../../agents/keepalived-files.js";
 import { examineScript } from "../../agents/keepalived-scripts.js";
+import { inspectDisks } from "../../agents/storage/inspect.js";
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
 import type { DriverCall, DriverResult } from "../../core/addresses/providers/driver.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
@@ -137,6 +138,8 @@ async function execute(
     }
     case "inspect-keepalived":
       return inspectKeepalived(JSON.parse(subject), findUnmanaged("keepalived", directories)[0]);
+    case "inspect-disks":
+      return inspectDisks(JSON.parse(subject));
     case "clear-keepalived":
       return clearKeepalived(JSON.parse(subject), directories);
     case "retire":

@@ -65,6 +65,7 @@ export const FEATURES: readonly Feature[] = [
     except: /^[^/]*$/,
   },
   { level: PORT_PROTOCOL_LEVEL, name: "a closed UDP port", path: ["files", "**", "closedPorts", "*", "protocol"] },
+  { level: 8, name: "the test of a disk", path: ["request", "inspect-host", "task"], except: /^(?!inspect-disks$)/ },
 ];
 
 /** Returns the level of a build that has these features. */
