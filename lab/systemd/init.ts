@@ -43,7 +43,9 @@ mount --bind -o ro /sys sys
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
 if [ -n "$LAB_SHARED_DISK" ]; then
-  cp -a "$LAB_SHARED_DISK" dev
+  # A loop device has no serial number, so only the same device file shows that the nodes share it.
+  touch ".$LAB_SHARED_DISK"
+  mount --bind -o ro "$LAB_SHARED_DISK" ".$LAB_SHARED_DISK"
   mkdir -p .${dirname(SHARED_DISK)}
   ln -s "../../\${LAB_SHARED_DISK##*/}" .${SHARED_DISK}
 fi
