@@ -103,8 +103,8 @@ export type Consequence =
       readonly nodes: readonly NodeName[];
       readonly reason: string;
     }
-  /** The set-up would not work as it is declared. `reason` includes the cure. */
-  | { readonly kind: "broken-setup"; readonly setup: string; readonly reason: string }
+  /** The set-up would not work as it is declared. `reason` includes the cure. `isFatal`: even `--force` is refused. */
+  | { readonly kind: "broken-setup"; readonly setup: string; readonly reason: string; readonly isFatal?: boolean }
   /** The service runs, but serves no client there. `resource` is the service. */
   | { readonly kind: "unsound"; readonly resource: ResourceId; readonly reason: string }
   /** The service `resource` moves to a node that would serve less than its holder. `losses` includes the cure. */

@@ -13,6 +13,7 @@ import { type NodeName, sortedNames } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { currentView } from "../resources/scheduler/current.js";
 import { allowsFailover, describeGap, protectionOf } from "../resources/scheduler/protection.js";
+import { hasDisk, runnersOf } from "../storage/disk-trials.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 import { failuresOf, newlyExclusiveUnits, type TrialResult } from "./trials.js";
@@ -53,16 +54,21 @@ export function brokenSetups(
   });
 }
 
-/** Returns the set-ups whose unit begins to require fencing, which the cluster cannot provide. */
+/**
+ * Returns the set-ups whose unit begins to require fencing, which the cluster cannot provide. Those with a disk have a
+ * stricter rule (core/storage).
+ */
 export function unfencedSetups(before: ClusterState, after: ClusterState, now: number): Impact {
   const requiresOf = ({ meta }: Primitive) => effectiveValues(meta).requires;
-  return listSetups(after.revision.configuration).flatMap(({ name, server }): Impact => {
+  return listSetups(after.revision.configuration).flatMap((setup): Impact => {
+    const { name, server } = setup;
+    if (hasDisk(setup)) return [];
     const old = findSetup(before.revision.configuration, name)?.server;
     if (server?.agent.class !== "systemd" || (old && requiresOf(old) === requiresOf(server))) return [];
     const view = currentView(inputWithSecrets(after, now));
     const blocked = view.settings.primitives
       .filter(({ id }) => id === server.id)
-      .flatMap((unit) => view.nodes.map((node) => protectionOf(view, unit, node.name)))
+      .flatMap((unit) => runnersOf(setup, view).map((node) => protectionOf(view, unit, node)))
       .find((protection) => !allowsFailover(protection));
     if (blocked?.kind !== "nothing") return [];
     const reason = [

@@ -1,12 +1,13 @@
 /** Finds the new mounts of a change, and all that the configuration and the status say about them. */
 
-import type { AgentName } from "../cib/configuration.js";
+import type { AgentName, Configuration } from "../cib/configuration.js";
 import { findSetup, listSetups, type StoredSetup, setupContaining } from "../cib/setups/setups.js";
 import { isMountAgent } from "../cib/setups/storage.js";
 import { at } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterView } from "../resources/scheduler/current.js";
+import { hasWatchdog } from "../resources/scheduler/input.js";
 import { describeGap, protectionOf } from "../resources/scheduler/protection.js";
 import { type PrimitiveSettings, primitivesIn } from "../resources/scheduler/resolve/settings.js";
 import type { DiskQuery, MountPoint } from "./facts.js";
@@ -56,10 +57,18 @@ export interface DiskTrial {
   readonly unfenced: readonly { readonly node: NodeName; readonly cause: string; readonly isOfRequires: boolean }[];
 }
 
+export function hasDisk({ mounts, drbd }: StoredSetup): boolean {
+  return mounts.length > 0 || drbd !== undefined;
+}
+
+export function hasDisks(configuration: Configuration): boolean {
+  return listSetups(configuration).some(hasDisk);
+}
+
 /** Returns a trial for each set-up that gains a mount or a DRBD resource, or a node for one. */
 export function planDiskTrials(current: ClusterView, next: ClusterView): DiskTrial[] {
   return listSetups(next.input.configuration).flatMap((setup): DiskTrial | [] => {
-    if (setup.mounts.length === 0 && !setup.drbd) return [];
+    if (!hasDisk(setup)) return [];
     const nodes = next.nodes.map(({ name }) => name);
     const runners = runnersOf(setup, next);
     const present = listMounts(current).map((mount) => ({ ...mount, activeOn: activeOn(current, mount.id) }));
@@ -87,7 +96,7 @@ export function planDiskTrials(current: ClusterView, next: ClusterView): DiskTri
       present,
       configured: all.map((mount) => ({ ...mount, isOwn: parts.some(({ id }) => id === mount.id) })),
       mountUnits: next.settings.primitives.flatMap(({ agent }) => (agent.type.endsWith(".mount") ? agent.type : [])),
-      unfenced: runners.flatMap((node) => findFencingGap(next, disks, node) ?? []),
+      unfenced: runners.flatMap((node) => findFencingGap(current, next, disks, node) ?? []),
     };
   });
 }
@@ -104,7 +113,8 @@ export function queryOf({ mounts, present, configured, mountUnits, unit, drbd }:
   };
 }
 
-function runnersOf({ nodes }: StoredSetup, view: ClusterView): NodeName[] {
+/** Returns the nodes that may run the set-up. */
+export function runnersOf({ nodes }: StoredSetup, view: ClusterView): NodeName[] {
   return view.nodes.map(({ name }) => name).filter((name) => nodes.length === 0 || nodes.includes(name));
 }
 
@@ -208,19 +218,21 @@ function runsOn(view: ClusterView, id: ResourceId, name: NodeName): boolean {
 }
 
 function findFencingGap(
-  view: ClusterView,
+  current: ClusterView,
+  next: ClusterView,
   disks: readonly PrimitiveSettings[],
   node: NodeName,
 ): DiskTrial["unfenced"][number] | undefined {
   for (const disk of disks) {
-    const protection = protectionOf(view, disk, node);
+    const protection = protectionOf(next, disk, node);
     if (protection.kind === "fence-device" || protection.kind === "watchdog") continue;
     if (protection.kind !== "nothing") {
       const cause = `${disk.originOf("requires") ?? disk.id} has requires=${disk.meta.requires}`;
       return { node, cause, isOfRequires: true };
     }
-    // An absent node cannot report its watchdog. Until it has, the cluster does not recover from its loss.
-    if (protection.cause === "watchdog-not-armed" && !isMember(view, node)) continue;
+    // A member arms its watchdog once the configuration uses it. Until then, the cluster does not recover from its loss.
+    const hadToArm = isMember(current, node) && hasWatchdog(current.input);
+    if (protection.cause === "watchdog-not-armed" && !hadToArm) continue;
     return { node, cause: describeGap(protection.cause), isOfRequires: false };
   }
   return undefined;

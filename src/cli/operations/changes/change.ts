@@ -91,6 +91,7 @@ export function stepsTo(
   { revision }: ClusterState,
   configuration: Configuration,
   secrets?: SecretValues,
+  restores?: Replacement["restores"],
 ): Replacement[] {
   const checks = checksToStartFirst(revision.configuration, configuration);
   const steps = checks.length > 0 ? [withResources(revision.configuration, checks), configuration] : [configuration];
@@ -99,6 +100,7 @@ export function stepsTo(
     configuration: each,
     comment: "",
     ...(secrets && { secrets }),
+    ...(restores && { restores }),
   }));
 }
 
@@ -112,7 +114,8 @@ function withResources(configuration: Configuration, added: readonly Resource[])
  */
 export async function makeChange(session: SessionServices, candidate: Candidate): Promise<string> {
   const { before, request, confirmation } = candidate;
-  const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration, request.secrets);
+  const steps =
+    request.kind === "edit" ? [request] : stepsTo(before, request.configuration, request.secrets, request.restores);
   const send = await session.approveSteps(steps, [], confirmation);
   const { interruption } = session;
   return interruption.ignoringHangup(() => interruption.catching(() => commitAndWatch(session, send, candidate)));

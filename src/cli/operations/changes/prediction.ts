@@ -42,6 +42,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { withActivity } from "../activity.js";
 import { refreshComparisons, stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
+import { type DiskReport, refusedDisks, testDisks } from "./disks.js";
 import { runTrials } from "./trials.js";
 import { waitUntilQuiet } from "./wait.js";
 
@@ -60,6 +61,7 @@ export interface TrialReport {
   /** The trials that were not run: those that are not inert, or all with `--force`. */
   readonly withheld: readonly Trial[];
   readonly deferred: TrialPlan["deferred"];
+  readonly disks?: readonly DiskReport[];
 }
 
 export interface TrialPolicy {
@@ -97,13 +99,15 @@ export async function predictChange(
   }
   for (const file of changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []))
     files.push(await (await import("./files.js")).restoredFile(session, state, file));
+  const disks = await testDisks(session, state, changes);
+  const refusals = [...files.flat(), ...refusedDisks(disks)];
   try {
-    const prediction = await predict(session, state, changes, policy, earlier);
-    return { ...prediction, impact: [...files.flat(), ...prediction.impact] };
+    const { impact, trials } = await predict(session, state, changes, policy, earlier);
+    return { impact: [...refusals, ...impact], trials: { ...trials, disks } };
   } catch (error) {
     if (error instanceof CommandError) throw error;
     session.warn(`cannot predict the impact of this change: ${errorSummary(error)}`);
-    return { impact: files.flat() };
+    return { impact: refusals };
   }
 }
 
@@ -113,7 +117,7 @@ async function predict(
   changes: readonly Change[],
   policy: TrialPolicy,
   earlier: readonly TrialResult[],
-): Promise<Prediction> {
+): Promise<Required<Prediction>> {
   const { force, isTool } = session.options;
   let state = initial;
   let impact = predictImpact(state, changes, [], Date.now());

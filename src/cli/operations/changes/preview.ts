@@ -19,6 +19,7 @@ import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/name
 import { outageLines } from "../../../core/resources/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/resources/scheduler/explain/summary.js";
 import { runScheduler } from "../../../core/resources/scheduler/pipeline.js";
+import { isRefusal, levelOf } from "../../../core/storage/findings.js";
 import type { CommonOptions, SessionServices } from "../session-services.js";
 import { optionalSection } from "./plan-text.js";
 import type { Prediction, TrialReport } from "./prediction.js";
@@ -26,20 +27,29 @@ import type { Prediction, TrialReport } from "./prediction.js";
 /** Prints the results of the trials. Unless `isDetailed`, the nodes are listed only if one has a warning. */
 export async function printTrials(
   session: SessionServices,
-  { before, after, results }: Pick<TrialReport, "before" | "after" | "results">,
+  { before, after, results, disks = [] }: Pick<TrialReport, "before" | "after" | "results" | "disks">,
   isDetailed: boolean,
 ): Promise<void> {
-  if (results.length === 0) return;
+  if (results.length + disks.length === 0) return;
+  const ofDisks = disks.flatMap(({ findings }) => findings);
+  const verified = ofDisks.filter((each) => levelOf(each) === "passed");
   const { configuration } = after.revision;
   const findingsOn = (node: NodeName) => {
     if (before.status.nodes[node]?.state !== "member")
       return ["warning: the node is offline, so nothing was tried there"];
     const own = results.filter((each) => each.node === node);
     const findings = own.filter((each) => each.outcome !== "passed" && !isReplica(each, results, configuration));
-    return own.length > 0 && findings.length === 0 ? ["ok"] : [...new Set(findings.map(describeFinding))];
+    const texts = [
+      ...ofDisks
+        .filter((each) => each.nodes.includes(node) && !verified.includes(each))
+        .map((each) => `${isRefusal(each) ? "FAILED" : "warning"}: ${each.problem}`),
+      ...findings.map(describeFinding),
+    ];
+    return own.length > 0 && texts.length === 0 ? ["ok"] : [...new Set(texts)];
   };
   // The failures are also a part of the impact.
-  if (isDetailed || results.some(({ outcome }) => outcome === "warning" || outcome === "inconclusive")) {
+  const hasWarning = results.some(({ outcome }) => outcome === "warning" || outcome === "inconclusive");
+  if (isDetailed || hasWarning || ofDisks.length > verified.length) {
     const lines = sortedKeys(before.membership.nodes).flatMap((node) =>
       findingsOn(node).map((text) => `${node}: ${text}`),
     );
@@ -49,7 +59,11 @@ export async function printTrials(
     results.filter(({ outcome, reason }) => outcome === "passed" && reason),
     ({ reason }) => reason,
   );
-  if (notes.size > 0) session.print([...[...notes].map(([text, same]) => `On ${nodesOf(same)}, ${text}.`), ""]);
+  const sentences = [
+    ...verified.map(({ nodes, problem }) => `On ${nodes.join(", ")}, ${problem}.`),
+    ...[...notes].map(([text, same]) => `On ${nodesOf(same)}, ${text}.`),
+  ];
+  if (sentences.length > 0) session.print([...sentences, ""]);
   for (const warning of describeLikelyPrimaries(configuration, results)) session.warn(warning);
   for (const { server } of listSetups(configuration)) {
     if (server?.agent.class !== "ocf" || !results.some(({ resource }) => resource === server.id)) continue;
@@ -83,11 +97,13 @@ function nodesOf(trials: readonly Trial[]): string {
 
 /** Returns the sections that list what the nodes have not tried, and why. */
 export function describeUntried(
-  { before, after, withheld, deferred }: TrialReport,
+  { before, after, withheld, deferred, disks = [] }: TrialReport,
   { force, runChecks }: CommonOptions,
 ): string[] {
-  if (force)
-    return withheld.length + deferred.length > 0 ? ["Nothing was tried on the nodes, because of --force.", ""] : [];
+  if (force) {
+    const subject = disks.length > 0 ? "Nothing but the disks" : "Nothing";
+    return withheld.length + deferred.length > 0 ? [`${subject} was tried on the nodes, because of --force.`, ""] : [];
+  }
   const commands = Map.groupBy(withheld, (trial) =>
     trial.driverTrial
       ? `${trial.resource}: the driver ${trial.driverTrial.driver.provider}, which tests the access to the provider and asks who has the address`
@@ -136,7 +152,8 @@ export function describePrediction(
   return [...actions, ...optionalSection("Impact:", lines)];
 }
 
-function isComplete({ results, withheld, deferred }: TrialReport): boolean {
+function isComplete({ results, withheld, deferred, disks = [] }: TrialReport): boolean {
+  if (disks.some(({ findings }) => findings.some((each) => levelOf(each) === "untested"))) return false;
   return withheld.length + deferred.length === 0 && results.every(({ outcome }) => outcome !== "inconclusive");
 }
 

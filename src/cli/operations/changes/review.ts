@@ -57,6 +57,7 @@ interface Review {
  * | `forced`, `tool` | `--force`, or a tool of Pacemaker | Warns | Warns | Warns |
  *
  * Every mode warns of an expected consequence. If there is a question, the warning comes before it.
+ * Every mode refuses a fatal finding on a new mount.
  */
 type Mode = "decline" | "ask" | "script" | "consented" | "forced" | "tool";
 
@@ -98,7 +99,8 @@ export async function review(session: SessionServices, subject: Review): Promise
   if (!awaitsConsent) return impact;
 
   const complete = await predictChange(session, changes, { ...policy, mayRunCommands: true }, results);
-  const trials = complete.trials && { ...complete.trials, results: complete.trials.results.slice(results.length) };
+  const added = complete.trials?.results.slice(results.length) ?? [];
+  const trials = complete.trials && { ...complete.trials, results: added, disks: [] };
   const confirmed = { ...subject, confirmation: undefined, reported: [...subject.reported, ...impact] };
   return decide(session, confirmed, { ...complete, ...(trials && { trials }) }, false);
 }
@@ -115,6 +117,7 @@ export async function preview(
   const isRefused = impact.some(({ severity }) => severity === "dangerous") && !acceptsDanger(modeOf(session));
   const findings = impact.filter(({ kind, severity }) => TRIAL_FINDINGS.includes(kind) && severity !== "harmless");
   await printPrediction(session, subject, prediction, findings, true);
+  refuseIfFatal(findings, describeImpact(findings));
   if (isRefused) {
     const refusal = "this change would be refused because of its impact, unless you add --force";
     throw unsafe([...describeImpact(findings), refusal].join("\n"));
@@ -156,6 +159,7 @@ async function decide(
   const warnings = impact.filter(({ severity }) => severity !== "harmless");
   if (mode !== "tool") await printPrediction(session, subject, prediction, warnings, isDetailed);
 
+  refuseIfFatal(impact, harms);
   const needsForce = news.some(
     ({ kind, severity }) => severity === "dangerous" && (!asks(mode) || ALWAYS_FORCED.includes(kind)),
   );
@@ -177,6 +181,12 @@ async function decide(
   }
   if (!(hasQuestion && asks(mode))) for (const line of lines("dangerous", "harmful", "expected")) session.warn(line);
   return impact;
+}
+
+/** Throws CommandError, with `lines`, if no mode accepts the impact. */
+function refuseIfFatal(impact: Impact, lines: readonly string[]): void {
+  if (!impact.some((each) => each.kind === "broken-setup" && each.isFatal)) return;
+  throw unsafe([...lines, "nothing was changed; --force does not accept a mount that can destroy data"].join("\n"));
 }
 
 function changesSetup(changes: readonly Change[], { trials }: Prediction): boolean {
