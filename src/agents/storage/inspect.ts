@@ -6,6 +6,7 @@ import { type DirectoryFacts, type DiskFacts, type DiskQuery, isWithin } from ".
 import { isInstalled, SEARCH_PATH } from "../agent-files.js";
 import { readAccounts } from "./accounts.js";
 import { deviceNumber, readBlockDevice } from "./block-device.js";
+import { readDrbdFacts } from "./drbd.js";
 import { listFstab, listMounted, listMountUnits } from "./mount-tables.js";
 import { describeFailure, runTool } from "./tools.js";
 
@@ -13,7 +14,7 @@ import { describeFailure, runTool } from "./tools.js";
 const AGENT_PROGRAMS = { fuser: "psmisc", modprobe: "kmod", mount: "mount" };
 
 /** Throws if a table of mounts or accounts cannot be read. */
-export async function inspectDisks({ mounts, others, mountUnits, agent, unit }: DiskQuery): Promise<DiskFacts> {
+export async function inspectDisks({ mounts, others, mountUnits, agent, unit, drbd }: DiskQuery): Promise<DiskFacts> {
   const realPaths = await byName(
     [...mounts, ...others].map(({ directory }) => directory),
     async (directory) => (await runTool(["realpath", "-m", "--", directory])).stdout.trimEnd() || directory,
@@ -43,6 +44,7 @@ export async function inspectDisks({ mounts, others, mountUnits, agent, unit }: 
     bootMounts: [...fstab, ...units],
     accounts: await readAccounts(unit, [...paths, ...files]),
     missingPackages: agent ? listMissingPackages(agent) : [],
+    drbd: drbd === undefined ? undefined : await readDrbdFacts(drbd, Object.keys(devices)),
   };
 }
 

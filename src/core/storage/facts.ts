@@ -1,6 +1,7 @@
 /** The question of the host task `inspect-disks`, and one node's answer. Both travel as JSON. */
 
 import type { AgentName } from "../cib/configuration.js";
+import type { DrbdFacts } from "./drbd-facts.js";
 
 export interface MountPoint {
   readonly device: string;
@@ -40,6 +41,7 @@ export interface DiskFacts {
   readonly accounts: AccountFacts;
   /** The Debian packages that the agent needs, and the node lacks. */
   readonly missingPackages: readonly string[];
+  readonly drbd?: DrbdFacts | undefined;
 }
 
 export type DeviceFacts =

@@ -26,6 +26,13 @@ export const DISK_FINDINGS = {
   "different-ids": { level: "refused", summary: "its account has different ids on the nodes" },
   "missing-package": { level: "refused", summary: "a package is missing" },
   "not-inspected": { level: "refused", summary: "its disk cannot be tested" },
+  "drbd-missing": { level: "fatal", summary: "its DRBD resource is missing on a node" },
+  "drbd-nodes": { level: "fatal", summary: "more than two nodes may run its DRBD resource" },
+  "drbd-bypassed": { level: "fatal", summary: "it mounts the disk beneath DRBD" },
+  "drbd-unsafe": { level: "fatal", summary: "its DRBD resource lacks fencing, or allows two primaries" },
+  "drbd-setting": { level: "refused", summary: "its DRBD resource lacks protocol C or the cluster's handlers" },
+  "drbd-at-boot": { level: "refused", summary: "a unit starts DRBD at a boot" },
+  "drbd-stale": { level: "refused", summary: "its DRBD resource is not connected and up to date" },
   deferred: { level: "untested", summary: "its device cannot be tested yet" },
   "same-disk": { level: "passed", summary: "the nodes see the same disk" },
 } as const satisfies Record<string, { readonly level: FindingLevel; readonly summary: string }>;

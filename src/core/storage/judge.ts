@@ -12,6 +12,7 @@ import { judgeAccounts } from "./accounts.js";
 import { judgeDevice } from "./devices.js";
 import { judgeDirectory } from "./directories.js";
 import type { DiskTrial } from "./disk-trials.js";
+import { judgeDrbd } from "./drbd-refusals.js";
 import type { DiskFacts } from "./facts.js";
 import type { DiskFinding } from "./findings.js";
 import { findSecondMounts } from "./second-mounts.js";
@@ -33,6 +34,7 @@ export function judgeDisks(trial: DiskTrial, answers: DiskAnswers): DiskFinding[
   return mergeNodes([
     ...judgeFencing(trial),
     ...silent,
+    ...judgeDrbd(trial, facts),
     ...trial.mounts.flatMap((mount) => findSecondMounts(trial, mount, facts)),
     ...trial.mounts.flatMap((mount) => judgeDevice(trial, mount, facts)),
     ...findMissingPackages(trial, facts),
