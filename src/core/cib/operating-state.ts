@@ -1,13 +1,14 @@
 /**
  * Operating state: the parts of the configuration that commands such as `crm node standby`, `crm resource stop`,
  * `crm resource ban` and `crm backend drain` write. A configuration file rarely has them, and loading one must not undo
- * them.
+ * them. The bans that DRBD adds count too, and no file can end or replace those.
  */
 
 import { parseBoolean } from "../model/boolean.js";
 import { getOwn, mapValues } from "../model/records.js";
 import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
 import { isCliConstraint } from "./constraints/cli-constraints.js";
+import { isDrbdBan } from "./constraints/drbd-bans.js";
 import { mapResources } from "./editing/map-resources.js";
 import { isHaproxy, SERVER_STATES } from "./health/server-states.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
@@ -29,11 +30,13 @@ type Setting = { readonly owner: string; readonly name: string; readonly value: 
   | { readonly kind: keyof typeof STATE_OPTIONS }
   /** A ban or a pin. `name` is the id of the constraint, and `value` its node. */
   | { readonly kind: "constraint" }
+  /** `name` is the id of the constraint. */
+  | { readonly kind: "drbd-ban" }
 );
 
 export interface KeptState {
   readonly configuration: Configuration;
-  /** The state that was carried over, such as `standby=on of lb2`. Values that restate a default are not listed. */
+  /** The state that was carried over, such as `standby=on of lb2`. It lists neither values that restate a default, nor DRBD's bans. */
   readonly kept: readonly string[];
 }
 
@@ -47,7 +50,7 @@ export function keepOperatingState(
   wanted: Configuration,
   declared: ReadonlySet<string> = new Set(),
 ): KeptState {
-  const candidates = settingsOf(current).filter((each) => !declared.has(keyOf(each)));
+  const candidates = settingsOf(current).filter((each) => each.kind === "drbd-ban" || !declared.has(keyOf(each)));
   const kept: Setting[] = [];
   const keep = (kind: Setting["kind"], owner: string, options: Options): Options => {
     const missing = candidates.filter(
@@ -76,9 +79,12 @@ export function keepOperatingState(
     return { ...resource, meta, params: keep("params", resource.id, resource.params) };
   });
   const resourceIds = new Set(allResources(wanted).map(({ id }) => id));
-  const constraints = [...wanted.constraints];
+  const bans = current.constraints.filter(isDrbdBan);
+  const constraints = wanted.constraints.map((each) => bans.find(({ id }) => id === each.id) ?? each);
   for (const [index, constraint] of current.constraints.entries()) {
-    const setting = candidates.find(({ kind, name }) => kind === "constraint" && name === constraint.id);
+    const setting = candidates.find(
+      ({ kind, name }) => (kind === "constraint" || kind === "drbd-ban") && name === constraint.id,
+    );
     if (!setting || !resourceIds.has(setting.owner) || constraints.some(({ id }) => id === constraint.id)) continue;
     // In its old position, so that an unchanged file changes nothing.
     constraints.splice(index, 0, constraint);
@@ -86,7 +92,7 @@ export function keepOperatingState(
   }
   return {
     configuration: { ...wanted, properties, nodes, resources, constraints },
-    kept: kept.filter((each) => !isNeutral(each)).map(describe),
+    kept: kept.filter((each) => each.kind !== "drbd-ban" && !isNeutral(each)).map(describe),
   };
 }
 
@@ -141,7 +147,7 @@ export function withoutOperatingState(configuration: Configuration): Configurati
     })),
     properties: strip("property", configuration.properties),
     nodes: mapValues(configuration.nodes, (node) => ({ ...node, attributes: strip("node", node.attributes) })),
-    constraints: configuration.constraints.filter((each) => !isCliConstraint(each)),
+    constraints: configuration.constraints.filter((each) => !isCliConstraint(each) && !isDrbdBan(each)),
   };
 }
 
@@ -165,17 +171,21 @@ function settingsOf(configuration: Configuration): Setting[] {
     ...configuration.constraints
       .filter(isCliConstraint)
       .map(({ id, resource, node }) => ({ kind: "constraint", owner: resource, name: id, value: node }) as const),
+    ...configuration.constraints
+      .filter(isDrbdBan)
+      .map(({ id, of }) => ({ kind: "drbd-ban", owner: of.id, name: id, value: "" }) as const),
   ];
 }
 
 function describe({ kind, owner, name, value }: Setting): string {
+  if (kind === "drbd-ban") return `DRBD's ban ${name}`;
   if (kind !== "constraint") return `${name}=${kind === "params" ? `"${value}"` : value} of ${owner}`;
   return name.startsWith("cli-prefer-") ? `the pin of ${owner} to ${value}` : `the ban of ${owner} from ${value}`;
 }
 
 /** Returns whether the setting is what a command such as `crm resource start` or `crm node online` leaves behind. */
 function isNeutral({ kind, name, value }: Setting): boolean {
-  if (kind === "constraint") return false;
+  if (kind === "constraint" || kind === "drbd-ban") return false;
   // A comment has no effect of its own.
   if (name === STANDBY_COMMENT) return true;
   if (name === "target-role") return value.toLowerCase() === "started";

@@ -13,7 +13,7 @@ import {
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { findUserChanges } from "../../../core/cib/health/check-users.js";
 import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
-import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
+import { describeOperatingState, keepOperatingState, operatingStateKeys } from "../../../core/cib/operating-state.js";
 import { definedNames, effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import type { Path } from "../../../core/cib/path.js";
@@ -269,9 +269,8 @@ function mergeOperatingState(
 ) {
   const base = revision.configuration;
   if (options.isEdited) return { configuration: loaded, warnings: [] };
-  const { configuration, kept } = options.resetsState
-    ? { configuration: loaded, kept: [] }
-    : keepOperatingState(base, loaded, superseded);
+  const ending = options.resetsState ? new Set(operatingStateKeys(base)) : superseded;
+  const { configuration, kept } = keepOperatingState(base, loaded, ending);
   const remaining = describeOperatingState(configuration);
   const ended = describeOperatingState(base).filter((each) => !remaining.includes(each));
   const advice = "to end that, give another value, or run `crm configure apply FILE --reset-state`";

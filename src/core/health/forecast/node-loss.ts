@@ -3,6 +3,7 @@
  * without one does the scheduler simulate the recovery, once for all services.
  */
 
+import { isDrbdBan } from "../../cib/constraints/drbd-bans.js";
 import { backendId } from "../../cib/health/backend-states.js";
 import { type ConfiguredCheck, listChecks } from "../../cib/health/checks.js";
 import type { Lack } from "../../cib/health/comparisons.js";
@@ -16,7 +17,7 @@ import type { ClusterView } from "../../resources/scheduler/current.js";
 import type { ObservedInstance, ObservedNode } from "../../resources/scheduler/observe/observation.js";
 import { allowsFailover, protectionOf } from "../../resources/scheduler/protection.js";
 import { directDependencies } from "../../resources/scheduler/readiness-plan.js";
-import type { PrimitiveSettings } from "../../resources/scheduler/resolve/settings.js";
+import { type PrimitiveSettings, rootId } from "../../resources/scheduler/resolve/settings.js";
 import { isHelper, type Service } from "../../resources/scheduler/services.js";
 import { withAssumedResults } from "./assumed-results.js";
 import { describeFaults } from "./fault-texts.js";
@@ -353,7 +354,12 @@ function findObstacle(
   const [stop] = survivors.flatMap((node) => parts.flatMap(({ id }) => describePendingStop(id, node, view) ?? []));
   if (stop) return stop;
   const unpromoted = faults.find(({ kind }) => kind === "unpromoted");
-  return unpromoted && `no other node can promote ${unpromoted.resource}`;
+  if (!unpromoted) return undefined;
+  const clone = rootId(view.settings, unpromoted.resource);
+  const ban = view.input.configuration.constraints.filter(isDrbdBan).find(({ of }) => of.id === clone);
+  return ban
+    ? `DRBD has banned its peer from promotion, because its data may be old (constraint ${ban.id})`
+    : `no other node can promote ${unpromoted.resource}`;
 }
 
 /** A new instance sets its promotion score only when it runs, so the simulation cannot know it. */

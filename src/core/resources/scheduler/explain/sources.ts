@@ -2,6 +2,7 @@
 
 import type { AttributeCondition, Rule } from "../../../cib/configuration.js";
 import { isCliConstraint } from "../../../cib/constraints/cli-constraints.js";
+import { isDrbdBan } from "../../../cib/constraints/drbd-bans.js";
 import { faultsOfKind } from "../../../cib/health/node-faults.js";
 import { stoppingMembers } from "../../../cib/node-stops.js";
 import { setupOfConstraint } from "../../../cib/setups/constraint-owner.js";
@@ -43,10 +44,11 @@ export function sourceId(source: Source): string | undefined {
 
 /**
  * Returns the command that removes a constraint. Undefined for other sources, and for a constraint that a set-up needs:
- * without it, the address could run where the service does not work.
+ * without it, the address could run where the service does not work. Without a ban of DRBD, old data could be promoted.
  */
 export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
+  if (isDrbdBan(constraint)) return undefined;
   if (constraint?.kind === "location" && isCliConstraint(constraint))
     return clearCommand(context.model.input.configuration, constraint.resource);
   const setup = constraint && setupOfConstraint(context.model.input.configuration, constraint);
@@ -129,6 +131,10 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       const ban = subject.promoted ? publicText`forbids promoting ${name} on` : publicText`bans ${name} from`;
       const preference = publicText`gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
       const text = publicText`${describeSource(source)} ${banned ? ban : preference} ${node}`;
+      if (isDrbdBan(context.constraint(source)))
+        return {
+          text: publicText`${text}: DRBD lifts this ban by itself when its peer is up to date`,
+        };
       return {
         ...withRuleInputs(context, text, source, subject.node),
         command: removalCommand(context, source),

@@ -1,0 +1,13 @@
+/**
+ * The constraints that DRBD's handler `crm-fence-peer.sh` adds when a primary loses its peer. Such a ban keeps a node with
+ * old data from being promoted, and only DRBD knows when it may end.
+ */
+import type { ResourceId } from "../../model/names.js";
+import type { Constraint, LocationRuleConstraint } from "../configuration.js";
+
+type DrbdBan = LocationRuleConstraint & { readonly of: { readonly kind: "resource"; readonly id: ResourceId } };
+
+export function isDrbdBan(constraint: Constraint | undefined): constraint is DrbdBan {
+  const isByHandler = constraint?.kind === "location-rule" && constraint.id.startsWith("drbd-fence-by-handler-");
+  return isByHandler && constraint.of.kind === "resource";
+}
