@@ -100,7 +100,7 @@ export class Effects<State> {
         this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
         return;
       case "check-readiness":
-        machine.resources.checkReadiness(effect.operation, (found) => {
+        machine.resources.checkReadiness(effect.operation, effect.disk, (found) => {
           const result = machine.shortage ? { ...notRun(machine.shortage), method: found.method } : found;
           daemon.components.executor.runWhenReleased(() =>
             this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),

@@ -6,7 +6,7 @@
  * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
  * their daemon.
  *
- * Quorate's proxies, and agents of type `Reloadable`, `vip` and `provider-vip`, reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * Quorate's proxies, and agents of type `Reloadable`, `vip` and `provider-vip`, reload. Agents of type `Stateful` and `drbd` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `Recovering` report what a failed start has left running as stopped, like a database that cannot answer yet.
  * Units, and agents of type `vip` and `Checked`, have a `ready` action; the others only have `validate-all`.
@@ -19,6 +19,7 @@
 import { MAY_RESUME, resumableStopAttribute } from "../../src/core/addresses/handover/resumable-stop.js";
 import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
 import { isAddressAgent, isRoutedAddress, mayBeUnit, traitsOf } from "../../src/core/cib/agent-traits.js";
+import type { DiskTest } from "../../src/core/cib/health/disk-tests.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { AGENT_WAIT_MS } from "../../src/core/cluster/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -81,7 +82,7 @@ const KERNEL_EXPIRY_DELAY_MS = 1050;
 
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
-const STATEFUL: readonly string[] = ["Stateful", "StrictStateful"];
+const STATEFUL: readonly string[] = ["Stateful", "StrictStateful", "drbd"];
 const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "provider-vip", "Checked"];
 const CHECK_DURATION_MS = 20;
 /** For the agents that support a reload: the parameters that their metadata does not call reloadable. */
@@ -237,12 +238,17 @@ export class Resources {
   }
 
   /** Runs a readiness test, and passes the result to `done`. Like a real test, it reports what it saw when it began. */
-  checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
-    const hasReadyAction = !spec || mayBeUnit(spec.agent) || HAS_READY_ACTION.includes(spec.agent.type);
+  checkReadiness(
+    spec: OperationSpec | undefined,
+    disk: DiskTest | undefined,
+    done: (result: ReadinessResult) => void,
+  ): void {
+    const hasReadyAction = !spec || disk || mayBeUnit(spec.agent) || HAS_READY_ACTION.includes(spec.agent.type);
     const method = hasReadyAction ? "ready" : "validate-all";
     const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
     const lacksInterface = spec !== undefined && isAddressAgent(spec.agent);
-    const result = isMet ? exited(OcfRc.ok) : { ...exited(OcfRc.notInstalled), lacksInterface };
+    const passed = { ...exited(OcfRc.ok), ...(disk?.kind === "mount" && { filesystem: "simulated" }) };
+    const result = isMet ? passed : { ...exited(OcfRc.notInstalled), lacksInterface };
     this.clock.after(CHECK_DURATION_MS, () => done({ method, ...result }));
   }
 

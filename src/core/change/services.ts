@@ -186,7 +186,9 @@ export function withReasons(
         ...(releasesUnit(id, current, view) && { releasesUnit: true }),
       };
     // The scheduler would quote a failed start that is only simulated.
-    const cause = failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${kind} ${id}`);
+    const failure = failures.find(({ resource }) => resource === id);
+    const failed = failure?.kind === "readiness" ? `${failure.node} is not ready` : "its check fails";
+    const cause = failure ? failed : reasons.get(`${kind} ${id}`);
     return { ...each, reason: each.reason ?? cause };
   });
 }

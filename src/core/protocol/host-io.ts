@@ -17,6 +17,7 @@ import type { AgentName } from "../cib/configuration.js";
 import type { CheckResult } from "../cib/health/check-results.js";
 import type { CheckRun } from "../cib/health/check-settings.js";
 import type { MachineFacts } from "../cib/health/conditions.js";
+import type { DiskTest } from "../cib/health/disk-tests.js";
 import type { FenceAgentReport } from "../cib/health/fence-agents.js";
 import type { AddressRepair } from "../cib/membership/address-repair.js";
 import type { ClusterKey, Keyring } from "../cib/membership/credentials.js";
@@ -220,6 +221,8 @@ export type NodeEffect =
       readonly kind: "check-readiness";
       readonly correlationId: number;
       readonly operation?: OperationSpec;
+      /** Takes the place of the agent's own check. */
+      readonly disk?: DiskTest;
       /** For the node as a whole: the files that only root should be able to change. */
       readonly paths?: readonly PrivilegedPath[];
     }
@@ -537,6 +540,8 @@ export interface OperationResult extends FailureDetails {
 export interface ReadinessResult extends Pick<OperationResult, "kind" | "rc" | "exitReason">, FailureDetails {
   /** `ready` is a check made for this purpose. `validate-all` stands in for agents that have none. */
   readonly method: "ready" | "validate-all" | "none";
+  /** After the test of a mount has passed: the UUID of the file system, if it has one. */
+  readonly filesystem?: string;
 }
 
 /** The settings that are constant while a node runs. */

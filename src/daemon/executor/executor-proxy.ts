@@ -85,9 +85,9 @@ export class ExecutorProxy {
   /** The effects that only the worker executes. If it dies meanwhile, they complete with a failure. */
   readonly effects = {
     "withdraw-operation": ({ correlationId }) => void this.withdrawn.add(correlationId),
-    "check-readiness": async ({ correlationId, operation, paths }) => {
+    "check-readiness": async ({ correlationId, operation, paths, disk }) => {
       const failed = (error: unknown) => ({ ...interrupted(error), method: "none", kind: "not-run" }) as const;
-      const result = await this.worker.call("checkReadiness", operation, paths).catch(failed);
+      const result = await this.worker.call("checkReadiness", operation, paths, disk).catch(failed);
       return { kind: "readiness-checked", correlationId, result };
     },
     "test-shortage": async () => {

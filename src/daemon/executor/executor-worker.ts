@@ -68,7 +68,7 @@ export function runExecutorWorker(): void {
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
     runOperation: (operation) => executor.runOperation(operation),
-    checkReadiness: (operation, paths) => executor.checkReadiness(operation, paths),
+    checkReadiness: (operation, paths, disk) => executor.checkReadiness(operation, paths, disk),
     readTraffic: (resource, since) => executor.readTraffic(resource, since),
     runHostTask: (task) => executor.runHostTask(task, alerts),
     runFileTask: (task) => executor.runFileTask(task),

@@ -45,6 +45,7 @@ import type { AgentName } from "../../core/cib/configuration.js";
 import { formatUnloaded, type LoadState, unloadedAttributeName } from "../../core/cib/files/unloaded-files.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
 import type { CheckRun } from "../../core/cib/health/check-settings.js";
+import type { DiskTest } from "../../core/cib/health/disk-tests.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import type { PrivilegedPath } from "../../core/cib/privileged-paths.js";
 import type { Inspection, InspectionRequest } from "../../core/health/probe/tasks.js";
@@ -82,6 +83,7 @@ import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { AgentSbin } from "./agent-sbin.js";
 import type { AlertRunner } from "./alert-runner.js";
+import { DiskTests } from "./disk-tests.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent } from "./fence-agent.js";
 import { describeFenceAgent } from "./fence-agent-profiles.js";
@@ -173,6 +175,7 @@ export class Executor {
   private readonly attributes = new AgentAttributes(
     async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
   );
+  private readonly disks = new DiskTests((set) => void this.callbacks.writeAttributes?.(set, []).catch(() => false));
   private readonly startGuards: StartGuards;
   private readonly systemd: SystemdExecutor;
   private readonly runDirectory: string;
@@ -311,10 +314,16 @@ export class Executor {
   async checkReadiness(
     spec: OperationSpec | undefined,
     paths: readonly PrivilegedPath[] = [],
+    disk?: DiskTest,
   ): Promise<ReadinessResult> {
     const refusal = refuseInShortage();
     if (refusal) return { method: "none", ...toOutcome(refusal), exitReason: exitReason(refusal, 0) };
     if (!spec) return checkWholeNode(dirname(this.directories.persistent), await this.pathAudit.run(paths));
+    if (!disk || !isInstalled(spec.agent)) return this.askAgent(spec);
+    return this.disks.run(primitiveId(spec.resource), disk, () => this.askAgent(spec));
+  }
+
+  private async askAgent(spec: OperationSpec): Promise<ReadinessResult> {
     const { agent, timeoutMs } = spec;
     const toResult = (method: ReadinessResult["method"], result: AgentResult) => {
       return { method, ...toOutcome(result), exitReason: exitReason(result, timeoutMs) };

@@ -7,6 +7,7 @@ import { type ResourceId, sortedKeys } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { isAddressAgent, mayBeUnit, traitsOf } from "../agent-traits.js";
 import type { AgentName } from "../configuration.js";
+import { isDrbdAgent, isMountAgent } from "../setups/storage.js";
 
 /**
  * - `warning`: the resource could start, but something needs attention. Placement is not affected.
@@ -96,6 +97,9 @@ export function mayExplainFailure(
   dependent: AgentName,
   failure: { readonly isReadyAction: boolean; readonly reason: string; readonly lacksInterface?: boolean },
 ): boolean {
+  // A disk provides no interface, and the test of a unit reads none of the unit's data.
+  const isDisk = isMountAgent(dependency) || isDrbdAgent(dependency);
+  if (isDisk && (isAddressAgent(dependent) || mayBeUnit(dependent))) return false;
   if (mayProvideFor(dependency, dependent)) return true;
   const { isReadyAction, reason } = failure;
   const isOurs = dependent.provider === "quorate" || mayBeUnit(dependent);

@@ -190,11 +190,13 @@ function findFailure(
   checks: readonly TrialFailure[],
 ): TrialFailure | undefined {
   const isStart = operation === "start" || operation === "migrate_from";
-  if (!isStart && !operation.startsWith("reload")) return undefined;
+  const isPromotion = operation === "promote";
+  if (!isStart && !isPromotion && !operation.startsWith("reload")) return undefined;
   const resource = primitiveId(historyId);
   const problem = getOwn(status.nodes[node]?.conditions?.readiness, resource);
-  if (isStart && preventsStart(problem)) return { kind: "readiness", resource, node, reason: problem.reason };
-  return checks.find((check) => check.resource === resource && check.node === node);
+  if ((isStart || isPromotion) && preventsStart(problem))
+    return { kind: "readiness", resource, node, reason: problem.reason };
+  return isPromotion ? undefined : checks.find((check) => check.resource === resource && check.node === node);
 }
 
 /**

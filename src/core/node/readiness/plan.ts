@@ -1,5 +1,6 @@
 /** Keeps the list of tests in line with the configuration and with this node's attributes, which rules can use. */
 
+import { hasDiskTest } from "../../cib/health/disk-tests.js";
 import { WHOLE_NODE } from "../../cib/health/readiness.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -14,6 +15,8 @@ import { setReadinessState } from "./writer.js";
 /** After a change, this many tests start at once. Further ones, like periodic ones, average one per second. */
 const BURST = 10;
 const TEST_SPACING_MS: Millis = 1000;
+/** The rest of the interval is for a read that hangs, and for the delay of an alert. */
+const DISK_TESTS_PER_INTERVAL = 3;
 /** The least time between two plans, for each configured resource. */
 const PLAN_SPACING_MS: Millis = 20;
 
@@ -34,10 +37,12 @@ export function updatePlan(context: StepContext): void {
   const { targets, expiresAt } = configuredMs > 0 ? (reusable ?? computePlan(context)) : NOTHING_TO_TEST;
   const ids = configuredMs > 0 ? [WHOLE_NODE, ...Object.keys(targets)] : [];
   const intervalMs = Math.max(configuredMs, (ids.length - BURST) * TEST_SPACING_MS);
-  const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
+  const diskIntervalMs = Math.ceil(configuredMs / DISK_TESTS_PER_INTERVAL);
+  const plan = { targets, expiresAt, revision, attributes, intervalMs, diskIntervalMs, keepUntil };
   setReadinessState(context, { plan });
   const tests = ids.map((id, index) => {
-    const due = now.mono + Math.max(0, index - BURST) * TEST_SPACING_MS;
+    const delayMs = Math.max(0, index - BURST) * TEST_SPACING_MS;
+    const due = now.mono + (hasDiskTest(targets[id]?.spec) ? delayMs % diskIntervalMs : delayMs);
     return [id, carryOver(getTest(context, id), due, id, previous, plan)];
   });
   setTests(context, Object.fromEntries(tests));

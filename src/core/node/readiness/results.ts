@@ -20,6 +20,7 @@ import { newestRevision } from "../context/queries.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import { noteShortage } from "../executor/shortage.js";
 import type { Call } from "../executor/state.js";
+import { deviceProviders, interpretDiskResult, isDisk, isDrbd, learnFromResult } from "./disks.js";
 import { hasEnded } from "./explained-failures.js";
 import { getTest, nextDue, PROBLEM_INTERVAL_MS, retest, startTest, updateTest } from "./schedule.js";
 import type { HeldFailure, ReadinessTest, StepContext } from "./state.js";
@@ -56,6 +57,18 @@ export function finishOperation(context: StepContext, correlationId: number, res
   handleOperationFinished(context, correlationId, result);
   if (call.spec.operation === "stop") retest(context, context.now.mono + AFTER_STOP_MS, (id) => id === resource);
   else if (provesRunning(call.spec, result)) forgetProblem(context, resource);
+  if (call.spec.interval === 0 && call.spec.operation !== "notify") retestDisks(context, resource);
+}
+
+/** Repeats the tests of disks that an operation of this resource has outdated. */
+function retestDisks(context: StepContext, changed: ResourceId): void {
+  const { state, now } = context;
+  const outdated = Object.keys(state.readiness.tests).filter(
+    (id) => isDisk(state, id) && (id === changed || deviceProviders(state, id).includes(changed)),
+  );
+  if (outdated.length === 0) return;
+  for (const id of outdated) updateTest(context, id, id === changed ? { mounted: undefined } : { isStandalone: false });
+  retest(context, now.mono + AFTER_STOP_MS, (id) => outdated.includes(id));
 }
 
 function mayLackPrecondition(
@@ -86,7 +99,9 @@ function provesRunning({ operation }: OperationSpec, { kind, rc }: OperationResu
 
 function forgetProblem(context: StepContext, resource: ResourceId): void {
   const test = getTest(context, resource);
-  if (test && preventsStart(test.problem)) setProblem(context, resource, test, undefined);
+  // DRBD runs even if its data is too old for a promotion.
+  if (test && preventsStart(test.problem) && !isDrbd(context.state, resource))
+    setProblem(context, resource, test, undefined);
 }
 
 export function handleTestResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
@@ -101,10 +116,13 @@ export function handleTestResult(context: StepContext, correlationId: number, re
   const method = result.shortage ? test.method : result.method;
   const explainsFailure = state.readiness.heldFailures.some(isHeld) && method === "ready";
   const hasJustFailed = explainsFailure || now.mono < (test.block?.until ?? -Infinity);
-  const verdict = interpretResult(state, resource, result, hasJustFailed);
+  const isAboutDisk = result.method === "ready" && !result.shortage && isDisk(state, resource);
+  const verdict = (isAboutDisk ? interpretDiskResult : interpretResult)(state, resource, result, hasJustFailed);
+  const learned = isAboutDisk ? learnFromResult(state, resource, test, result) : {};
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(test, now.mono) : test.block;
   const isBlocked = block !== undefined && now.mono < block.until;
-  const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(test.problem);
+  const isDisproved =
+    activeResources(state).has(resource) && !isAboutDisk && !isBlocked && !preventsStart(test.problem);
   const earlier = verdict?.awaits ? test.problem : unlessAwaiting(test.problem);
   const since = earlier?.since ?? Math.max(0, Math.floor(now.wall / 1000));
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
@@ -121,7 +139,7 @@ export function handleTestResult(context: StepContext, correlationId: number, re
     isBlocked && problem ? block.until : Infinity,
   );
   const recoveredAt = hasEnded(test.problem, problem) ? now.mono : test.recoveredAt;
-  updateTest(context, resource, { running: undefined, method, due, block, recoveredAt });
+  updateTest(context, resource, { ...learned, running: undefined, method, due, block, recoveredAt });
   setProblem(context, resource, test, problem);
   // The DC must know of the block when it reacts to the failure.
   context.reportConditions();

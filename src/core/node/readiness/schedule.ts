@@ -20,10 +20,12 @@ import { definitionOf, mayHaveStarted } from "../executor/definitions.js";
 import { withOtherUnits } from "../executor/other-units.js";
 import { shortageProblems } from "../executor/shortage.js";
 import { hasHungExecutor } from "../peers/fault-reports.js";
+import { diskTestOf, isDisk } from "./disks.js";
 import type { ReadinessTest, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
+/** The tests of disks do not count: a dead SAN would delay all others, and slow agents would delay them. */
 const MAX_CONCURRENT_TESTS = 4;
 /** The longest time between two tests of a resource that has a problem. A repaired file causes no event. */
 export const PROBLEM_INTERVAL_MS: Millis = 10_000;
@@ -56,12 +58,16 @@ export function setTests(context: StepContext, tests: Tests): void {
 /** Stores the tests, and when the next one is due. Use `setTests` instead if a problem has changed. */
 function setSchedule(context: StepContext, tests: Tests): void {
   let due = Infinity;
-  let runningCount = 0;
-  for (const test of Object.values(tests)) {
-    if (test.running === undefined) due = Math.min(due, test.due);
-    else runningCount++;
-  }
-  setReadinessState(context, { tests, due: runningCount >= MAX_CONCURRENT_TESTS ? Infinity : due });
+  const isBusy = hasNoRoom(context, tests);
+  for (const [id, test] of Object.entries(tests))
+    if (test.running === undefined && test.due < due && (!isBusy || isDisk(context.state, id))) due = test.due;
+  setReadinessState(context, { tests, due });
+}
+
+function hasNoRoom({ state }: StepContext, tests: Tests): boolean {
+  let count = 0;
+  for (const id in tests) if (tests[id]?.running !== undefined && !isDisk(state, id)) count++;
+  return count >= MAX_CONCURRENT_TESTS;
 }
 
 /** Publishes a shortage. Its beginning and its end both outdate the results of the tests. */
@@ -146,10 +152,11 @@ export function runDueTests(context: StepContext): void {
   for (const [resource, test] of Object.entries(state.readiness.tests)) {
     if (state.readiness.due > now.mono) return;
     if (test.running !== undefined || test.due > now.mono) continue;
+    if (!isDisk(state, resource) && hasNoRoom(context, state.readiness.tests)) continue;
     // An agent could mistake its own server for an obstacle. The first test runs anyway, to learn the method.
     const agent = state.readiness.plan?.targets[resource]?.spec.agent;
     const isRunningWell = agent?.class === "ocf" && active.has(resource) && test.method && !test.problem;
-    if (!isRunningWell) startTest(context, resource);
+    if (!isRunningWell || isDisk(state, resource)) startTest(context, resource);
     else if (traitsOf(agent).checksCertificates) startTest(context, resource, { CRM_meta_only_certificates: "true" });
     else updateTest(context, resource, { due: nextDue(context, resource, undefined) });
   }
@@ -168,8 +175,9 @@ export function startTest(context: StepContext, resource: ResourceId, extraParam
   };
   const operation = spec && { ...spec, params };
   updateTest(context, resource, { running: correlationId, due: Infinity });
+  const disk = diskTestOf(context.state, resource);
   const subject = operation
-    ? { operation: withOtherUnits(context.state, operation) }
+    ? { operation: withOtherUnits(context.state, operation), ...(disk && { disk }) }
     : { paths: listPrivilegedPaths(newestRevision(context.state).configuration) };
   context.emit({ kind: "check-readiness", correlationId, ...subject });
 }
@@ -200,7 +208,8 @@ export function nextDue(context: StepContext, resource: ResourceId, problem: Rea
   // Anyone can start a unit on a standby, and no monitor would notice.
   const isWatched = isUnit(context, resource) && (problem || !activeResources(context.state).has(resource));
   const unitMs = isWatched ? Math.max(PROBLEM_INTERVAL_MS, Object.keys(tests).length * UNIT_SPACING_MS) : Infinity;
-  const intervalMs = Math.min(plan?.intervalMs ?? Infinity, unitMs);
+  const usualMs = diskTestOf(context.state, resource) ? plan?.diskIntervalMs : plan?.intervalMs;
+  const intervalMs = Math.min(usualMs ?? Infinity, unitMs);
   if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
   const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
   return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);

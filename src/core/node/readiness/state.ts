@@ -52,6 +52,8 @@ export interface TestPlan extends ReadinessPlan {
   readonly attributes: Values | undefined;
   /** The time between two tests of a resource that is ready. */
   readonly intervalMs: Millis;
+  /** The same for a disk. Its test is cheap, so this does not grow with the number of resources. */
+  readonly diskIntervalMs: Millis;
   /** Planning takes time in a large cluster, so its rate is limited. */
   readonly keepUntil: number;
   /** `keepUntil` was prolonged, because attributes change at the beginning of a failover, while clients wait. */
@@ -70,6 +72,12 @@ export interface ReadinessTest {
   readonly recoveredAt?: number | undefined;
   /** While the problem lasts: how often it has blocked the resource, and when the latest block ends. */
   readonly block?: { readonly count: number; readonly until: number } | undefined;
+  /** Of a mount: the UUID of the file system that this node has seen first after its latest start. */
+  readonly mounted?: string | undefined;
+  /** Of a mount that is stopped here: the UUID that this node must see, because the latest holder has mounted it. */
+  readonly shared?: string | undefined;
+  /** Of a mount: its device has existed here while none of the resources that start earlier did. */
+  readonly isStandalone?: boolean | undefined;
 }
 
 /** The result of a failed operation, which is reported when a test has looked for its cause. */

@@ -54,7 +54,7 @@ export function isSelfContained(state: NodeState, resource: ResourceId): boolean
 }
 
 /** Returns the direct and indirect dependencies, each with its agent and that of the resource. */
-function dependenciesOf(
+export function dependenciesOf(
   { readiness: { plan } }: NodeState,
   resource: ResourceId,
 ): { id: ResourceId; agent: AgentName; dependent: AgentName }[] {

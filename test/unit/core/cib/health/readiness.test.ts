@@ -15,6 +15,8 @@ const CASES: readonly (readonly [dependency: AgentName, dependent: AgentName, re
   [quorate("vip"), heartbeat("apache"), "Setup problem: couldn't find command: wget", false],
   [quorate("vip"), quorate("haproxy"), "cannot bind port 80", false],
   [heartbeat("Filesystem"), quorate("haproxy"), "the file /srv/haproxy.cfg does not exist", true],
+  [heartbeat("Filesystem"), unit("postgresql"), "postgresql.service is masked", false],
+  [heartbeat("Filesystem"), heartbeat("IPaddr2"), "Invalid interface name [eth1]", false],
   [unit("pppoe"), heartbeat("IPaddr2"), "Invalid interface name [ppp0]", true],
   [unit("pppoe"), quorate("routed-vip"), "add 'protocol direct { ipv4; interface \"lo\"; }' to bird.conf", false],
 ];
