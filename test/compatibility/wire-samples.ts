@@ -18,6 +18,8 @@ export interface WireSample {
 
 /** For each type. Enough to draw the kinds that are nested most deeply. */
 const CANDIDATES = 6000;
+/** This subject travels only in words (wire/codecs/difference.ts). */
+const NEVER_SENT = "Subject.resource";
 
 function messageType<T>(codec: codecs.MessageCodec<T>, values: fc.Arbitrary<T>) {
   return { codec: codec as codecs.MessageCodec<unknown>, values: values as fc.Arbitrary<unknown> };
@@ -78,7 +80,7 @@ export async function makeWireSamples(): Promise<WireSample[]> {
     for (const field of newFields) covered.add(field);
     samples.push({ type, base64: Buffer.from(bytes).toString("base64"), value: toJson(value) } as WireSample);
   }
-  const missing = unionMembers().filter((field) => !covered.has(field));
+  const missing = unionMembers().filter((field) => !covered.has(field) && field !== NEVER_SENT);
   if (missing.length > 0) throw new Error(`no sample has ${missing.join(", ")}; raise CANDIDATES`);
   return samples;
 }
