@@ -1,7 +1,11 @@
 /** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
+
 import { type Configuration, primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
+import { mapResources } from "../../src/core/cib/editing/map-resources.js";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import type { SetupKind } from "../../src/core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../src/core/cluster/joining/initial-configuration.js";
+import { pick } from "../../src/core/model/records.js";
 import { crmStatements } from "../../src/formats/crm/printer.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import type { SetupValues } from "../../src/formats/setups/option-values.js";
@@ -22,11 +26,32 @@ const KINDS: readonly SetupKind[] = ["load-balancer", "load-balancer", "address"
 export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfiguration {
   const configuration = ["web", "api"].slice(0, random.pick([1, 1, 1, 2])).reduce((current, name, index) => {
     const kind = random.pick(KINDS);
-    return applySetup(current, parseSetup(kind, drawOptions(random, cluster, kind, name, index))).configuration;
+    const options = drawOptions(random, cluster, kind, name, index);
+    const hasDisk = kind === "service" && !["none", "disabled"].includes(cluster.fencing) && random.chance(0.7);
+    const setup = parseSetup(kind, { ...options, ...(hasDisk && drawDisk(random, cluster, name)) });
+    return withDefaultTimeouts(applySetup(current, setup).configuration);
   }, initialConfiguration(undefined));
   const drawn = describe(configuration);
   const fencing = fencingLines(cluster, random.chance(0.3) ? drawProperties(random, cluster) : []);
   return { ...drawn, lines: [...drawn.lines, ...fencing] };
+}
+
+function drawDisk(random: Random, { nodes }: DrawnCluster, name: string): SetupValues {
+  return {
+    mount: ["data", "data/log"].slice(0, random.pick([1, 1, 2])).map((path) => `/dev/${name}/${path}:/${name}/${path}`),
+    "may-run-twice": [],
+    "address-last": [String(random.chance(0.3))],
+    ...(random.chance(0.5) && { drbd: [name], nodes: nodes.slice(0, 2), prefer: [] }),
+  };
+}
+
+/** A hanging agent would otherwise outlast the time that a seed allows for the recovery. */
+function withDefaultTimeouts(configuration: Configuration): Configuration {
+  return mapResources(configuration, (resource) => {
+    if (resource.kind !== "primitive") return resource;
+    const operations = resource.operations.map((each) => ({ ...each, options: pick(each.options, "role") }));
+    return { ...resource, operations };
+  });
 }
 
 function describe(configuration: Configuration): DrawnConfiguration {
@@ -129,5 +154,6 @@ function asService(resource: Resource): DrawnService {
   const primitives = primitivesOf(resource).map(
     ({ id, agent }) => ({ id, kind: agent.type.endsWith("vip") ? "address" : "plain" }) as const,
   );
-  return { id: resource.id, kind: resource.kind, primitives };
+  const isPromotable = effectiveValues(resource.meta).promotable === "true";
+  return { id: resource.id, kind: isPromotable ? "promotable" : resource.kind, primitives };
 }
