@@ -32,6 +32,7 @@ import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from 
 import { deferredRequests, deferredStarts } from "./shortfalls.js";
 import { limitedDrains } from "./standby-drains.js";
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
+import { movesAwaitingFencing } from "./unfenced-moves.js";
 
 /**
  * Returns the predicted consequences of the changes. `failures` are those of the trials (trials.ts), and `now` is in
@@ -98,6 +99,7 @@ export function predictImpact(
       : []),
     ...(changes.some(({ kind }) => kind === "stop-nodes") ? blockedStops(future).map(rate) : []),
     ...failedChecks,
+    ...(changes.some(isEmergency) ? [] : movesAwaitingFencing(settings, services, anyway)),
     ...failedDrivers(failures),
     ...limitedDrains(current.settings, next.settings),
     ...failingChecks(state, current, future, unhealthy),
