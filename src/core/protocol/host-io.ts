@@ -198,7 +198,7 @@ export interface NodeFileReport {
 }
 
 export interface FileContent extends DeclaredFile {
-  /** Covers the cluster's name, the membership configuration and `configuration`. */
+  /** Covers the cluster's name, the membership configuration, `configuration` and `arbitration`. */
   readonly digest: string;
   /** The tokens in the files that the set-ups name. They are read only for the first configuration. */
   readonly secrets?: SecretValues;

@@ -42,8 +42,9 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   const issues = agents ? checkAgainstAgents(configuration, agents, configuration) : [];
   const problems = issues.filter(({ severity }) => severity === "error").map(result.locate);
   if (problems.length > 0) return { kind: "problems", problems };
-  const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
-  const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);
+  const shared: unknown[] = [cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration];
+  if (result.declared.arbitration) shared.push(result.declared.arbitration);
+  const digest = createHash("sha256").update(JSON.stringify(shared)).digest("hex").slice(0, 16);
   return { ...settings, content: { ...result.declared, digest }, tokenFiles };
 }
 

@@ -7,7 +7,8 @@
  *       properties: { timing: fast }
  *
  * `configuration` is cluster YAML, on top of the defaults of `crm cluster init`. Each entry of `setup` then adds what
- * the `crm setup` command of that name would add. fence-entries.ts reads `fence`.
+ * the `crm setup` command of that name would add. fence-entries.ts reads `fence`, and arbitration-entries.ts `etcd` and
+ * `tickets`.
  */
 
 import * as z from "zod/mini";
@@ -32,6 +33,7 @@ import { readMapping, readYaml } from "../common/yaml-item.js";
 import { applySetup, SetupConflict } from "../setups/configuration.js";
 import { SETUP_OPTIONS, SetupOptionError, type SetupValues } from "../setups/option-values.js";
 import { parseSetup, type Setup } from "../setups/options.js";
+import { readArbitration } from "./arbitration-entries.js";
 import { readFenceEntries } from "./fence-entries.js";
 import { checkSettings } from "./quorate-yaml.js";
 
@@ -69,11 +71,10 @@ export function parseFileConfiguration(text: string, file: string, given: Config
   const context = isOffline && membership ? { ...given, nodeIds: nodeIdsByName(membership) } : given;
   const item = readMapping(root, "quorate.yaml", report).find(({ key }) => key === "configuration")?.value;
   // A misspelt key is the more likely cause.
-  if (problems.length === 0 && !item && !document.has(["setup"]) && !document.has(["fence"]))
-    report(
-      START_OF_FILE,
-      'the file has neither "setup" nor "configuration": to delete all resources, write "setup: []"',
-    );
+  if (problems.length === 0 && !item && !document.has(["setup"]) && !document.has(["fence"])) {
+    const purpose = document.has(["etcd"]) ? "to declare no resources" : "to delete all resources";
+    report(START_OF_FILE, `the file has neither "setup" nor "configuration": ${purpose}, write "setup: []"`);
+  }
   const written = item && readConfigurationItem(item, report);
   const sourceMap = written?.sourceMap ?? new SourceMap();
   const entries = (document.validate(SETUPS)?.setup ?? []).flatMap((entry, index) =>
@@ -116,9 +117,11 @@ export function parseFileConfiguration(text: string, file: string, given: Config
     const conflicts = membership && findAddressConflicts({ ...fence.configuration, resources: [resource] }, membership);
     for (const message of conflicts ?? []) report(sourceMap.find(["resources", resource.id]), message);
   }
+  const arbitration = readArbitration(document);
   const result = validateParsed(fence.configuration, context, { file, sourceMap, problems, report, defaults });
   if (result.kind !== "ok") return result;
-  return { ...result, tokenFiles: [...tokenFiles, ...fence.passwordFiles], fenceDevices: fence.devices };
+  const declared = arbitration ? { ...result.declared, arbitration } : result.declared;
+  return { ...result, declared, tokenFiles: [...tokenFiles, ...fence.passwordFiles], fenceDevices: fence.devices };
 }
 
 /**

@@ -10,7 +10,7 @@
  *
  * A node with several links has `addresses: [A, B]`, in link order. The options under `quorum` are those of
  * votequorum(5). `nodes` and `quorum` only bootstrap the cluster: later changes are stored as revisions. So do `setup`,
- * `fence` and `configuration`, which file-configuration.ts parses.
+ * `fence`, `configuration`, `etcd` and `tickets`, which file-configuration.ts parses.
  */
 
 import * as z from "zod/mini";
@@ -95,6 +95,8 @@ const SETTINGS = mapping({
   setup: z.optional(z.unknown()),
   fence: z.optional(z.unknown()),
   configuration: z.optional(z.unknown()),
+  etcd: z.optional(z.unknown()),
+  tickets: z.optional(z.unknown()),
 });
 
 /** The input of the checks that span several keys, which run even if other parts of the file are invalid. */
@@ -112,7 +114,7 @@ function joinScalars(value: unknown): unknown {
 }
 
 /** The keys that file-configuration.ts reads. A mistake in them must not keep a node from restarting. */
-const RESOURCE_KEYS = ["setup", "fence", "configuration"];
+const RESOURCE_KEYS = ["setup", "fence", "configuration", "etcd", "tickets"];
 
 /** Reports all problems in one run. `file` is used only in their positions. */
 export function parseQuorateYaml(text: string, file: string): SettingsResult<QuorateConfig> {

@@ -3,6 +3,8 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership/membership-config.js";
+import { ETCD_FIELDS, etcdConnection } from "../../../core/cluster/etcd/declaration.js";
+import { pick } from "../../../core/model/records.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findProblems } from "../../../status/problems/group.js";
 import { CommandEnded, noSuchObject, usageError } from "../../common/command-error.js";
@@ -71,26 +73,17 @@ async function show(call: Invocation): Promise<number> {
 async function set(call: Invocation): Promise<void> {
   const { options, session } = call;
   const before = (await session.state()).membership.etcd;
-  const given = (name: string) => (options[name] === undefined ? undefined : String(options[name]));
-  const file = (name: string) => given(name) && resolve(given(name) ?? "");
-  const endpoints =
-    given("endpoints")
-      ?.split(",")
-      .map((url) => url.trim().replace(/\/$/, "")) ?? before?.endpoints;
+  const endpoints = options.endpoints === undefined ? before?.endpoints : String(options.endpoints).split(",");
   if (!endpoints) throw usageError("specify the etcd members: --endpoints https://HOST:2379,...");
-  const credentials = Object.entries({
-    caFile: file("cacert") ?? before?.caFile,
-    certFile: file("cert") ?? before?.certFile,
-    keyFile: file("key") ?? before?.keyFile,
-    user: given("user") ?? before?.user,
-    passwordFile: file("passwordFile") ?? before?.passwordFile,
-    replacesOwner: before?.replacesOwner,
-  }).filter(([, value]) => value);
+  const connection = etcdConnection(endpoints, (option) => {
+    const field = ETCD_FIELDS[option];
+    const given = options[option === "password-file" ? "passwordFile" : option] as string | undefined;
+    return given && field.endsWith("File") ? resolve(given) : (given ?? before?.[field]);
+  });
   // The command line is stored in the history and the journal, even if the change is refused.
-  if (given("user")?.includes(":") || endpoints.some((url) => url.includes("@")))
+  if (connection.user?.includes(":") || endpoints.some((url) => url.includes("@")))
     throw usageError("put the password in a file, and specify it with --password-file");
-  const prefix = (given("prefix") ?? before?.prefix) || DEFAULT_ETCD_PREFIX;
-  const etcd = { endpoints, prefix, ...Object.fromEntries(credentials), clusterId: randomUUID() };
+  const etcd = { ...connection, ...(before && pick(before, "replacesOwner")), clusterId: randomUUID() };
   return change(call, etcd, "saved the connection to etcd; to see its state, run: crm cluster etcd show");
 }
 

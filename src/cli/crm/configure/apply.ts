@@ -33,6 +33,7 @@ import { describeNewTokens, readTokenFiles } from "../../operations/provider-tok
 import type { Session } from "../../operations/session.js";
 import { stageChange, warnOfChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
+import { applyArbitration, planArbitration } from "./arbitration.js";
 import { confirmRemovalOfAll } from "./load.js";
 import { type ParsedConfiguration, type ReadOptions, readConfiguration } from "./reader.js";
 
@@ -48,6 +49,7 @@ export async function apply(call: Invocation): Promise<number> {
   const current = before.revision.configuration;
   const applied = recordFile(before.revision, parsed.identity, parsed.declared, Date.now());
   const secrets = await readTokenFiles(session, before.revision, parsed);
+  const arbitration = planArbitration(before, parsed.declared);
   const hasChanges = secrets !== undefined || listChanges(current, configuration).length > 0;
   if (hasChanges)
     session.print([
@@ -73,7 +75,8 @@ export async function apply(call: Invocation): Promise<number> {
     }
     if (session.options.wait && session.isLive && !call.isStaged) await requireInEffect(session, before, parsed);
   }
-  return hasChanges && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
+  await applyArbitration(call, arbitration);
+  return (hasChanges || arbitration.length > 0) && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
 /** Throws CommandError (exit code 1) if maintenance still delays a file that changes nothing, as it did the first time. */

@@ -25,6 +25,7 @@ import { simulateCluster } from "../../operations/simulation/simulation.js";
 import { readSource } from "../../operations/simulation/source.js";
 import type { Invocation } from "../command.js";
 import { applyOptions, describeOwnership, requireBase } from "./apply.js";
+import { describeArbitration, planArbitration } from "./arbitration.js";
 import { readForPreview } from "./offline.js";
 
 const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -65,10 +66,10 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 export async function plan(call: Invocation): Promise<number> {
   const { args, options, session } = call;
   const [file] = args;
-  const { state, isLive, before, after, secrets } = await readPlan(call, file);
+  const { state, isLive, before, after, secrets, arbitration } = await readPlan(call, file);
   requireBase(state, options.base, file ?? "");
   if (state.status.imported) requireLoadable(after, state);
-  const hasChanges = secrets !== undefined || listChanges(before, after).length > 0;
+  const hasChanges = secrets !== undefined || arbitration.length > 0 || listChanges(before, after).length > 0;
   const version = formatVersion(state.revision.version);
   if (hasChanges)
     session.print([
@@ -76,6 +77,7 @@ export async function plan(call: Invocation): Promise<number> {
       "",
       ...describeChanges(before, after, session.options),
       ...describeNewTokens(state.revision, secrets),
+      ...describeArbitration(arbitration),
     ]);
   else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
@@ -111,12 +113,14 @@ async function readPlan(call: Invocation, file: string | undefined) {
       before,
       after: state.revision.configuration,
       secrets: session.pendingChanges.secrets,
+      arbitration: [],
     };
   }
   const parsed = await readForPreview(session, await readInput(session, file), applyOptions(call, file));
   const { state, isLive, configuration, secrets } = parsed;
   describeOwnership(call, state, parsed);
-  return { state, isLive, before: state.revision.configuration, after: configuration, secrets };
+  const arbitration = isLive ? planArbitration(state, parsed.declared) : [];
+  return { state, isLive, before: state.revision.configuration, after: configuration, secrets, arbitration };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The commands for automatic tickets: `crm site ticket add|remove` and `crm site switchover`. */
+
 import { DEFAULT_TICKET_LEASE_MS, type TicketOptions } from "../../../core/cib/membership/membership-config.js";
 import { findTicket } from "../../../core/cib/tickets.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
@@ -8,6 +9,7 @@ import { commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, type PolledState } from "../../operations/activity.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import type { Session } from "../../operations/session.js";
 import type { Command, CommandOption, Invocation } from "../command.js";
 import type { TicketCommand } from "./ticket.js";
 
@@ -24,9 +26,7 @@ export const AUTOMATIC_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> 
     const { session } = call;
     await configureTicket(call, ticket, parseOptions(call.options));
     session.info(`ticket ${ticket} is now granted automatically; add it at every other site too`);
-    const state = await session.state();
-    for (const warning of [...constraintWarnings(state, ticket, Date.now()), ...watchdogWarnings(state)])
-      session.warn(warning);
+    await warnOfTicket(session, ticket);
   },
   remove: async (ticket, call) => {
     const { session } = call;
@@ -39,6 +39,13 @@ export const AUTOMATIC_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> 
     return ExitCode.ok;
   },
 };
+
+/** Warns of what could keep this site from giving up an automatic ticket. */
+export async function warnOfTicket(session: Session, ticket: string): Promise<void> {
+  const state = await session.state();
+  for (const warning of [...constraintWarnings(state, ticket, Date.now()), ...watchdogWarnings(state)])
+    session.warnOnce(warning);
+}
 
 function parseOptions({ lease, preferred }: Invocation["options"]): TicketOptions {
   const leaseMs = lease === undefined ? DEFAULT_TICKET_LEASE_MS : parseDuration(String(lease));

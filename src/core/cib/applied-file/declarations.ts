@@ -14,6 +14,7 @@ import {
   type Options,
   type Resource,
 } from "../configuration.js";
+import type { EtcdOptions, TicketOptions } from "../membership/membership-config.js";
 import { operatingStateKeys } from "../operating-state.js";
 import { effectiveValues, OPTION_SECTIONS } from "../options/attribute-sets.js";
 
@@ -27,6 +28,16 @@ export interface DeclaredFile {
   readonly configuration: Configuration;
   /** The keys of the values that the parser has filled in. The file does not own them, so a command can change them. */
   readonly defaults?: readonly string[] | undefined;
+  readonly arbitration?: DeclaredArbitration;
+}
+
+/** The options of etcd that the administrator sets. */
+export type EtcdConnection = Omit<EtcdOptions, "clusterId" | "replacesOwner">;
+
+/** The keys `etcd` and `tickets` of quorate.yaml. No file owns them, so only a command removes them. */
+export interface DeclaredArbitration {
+  readonly etcd: EtcdConnection;
+  readonly tickets: Readonly<Record<string, TicketOptions>>;
 }
 
 /** Returns the keys of everything in the configuration. */

@@ -31,7 +31,7 @@ export interface EtcdOptions {
   readonly keyFile?: string;
   readonly user?: string;
   readonly passwordFile?: string;
-  /** Tells this cluster from others of the same name. Generated at random when etcd is first configured. */
+  /** Tells this cluster from others of the same name. Generated when etcd is first configured. */
   readonly clusterId: Name;
   /** The registration of a former cluster that this cluster may overwrite (`EtcdStatus.otherOwner`). */
   readonly replacesOwner?: Name;

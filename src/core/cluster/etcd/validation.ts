@@ -1,11 +1,12 @@
 /** Checks the etcd options, as far as that is possible without the files and the network. */
+import type { EtcdConnection } from "../../cib/applied-file/declarations.js";
 import type { EtcdOptions } from "../../cib/membership/membership-config.js";
 
 const MAX_ENDPOINTS = 9;
 const ENDPOINT = /^https?:\/\/(\[[0-9a-f:.]+\]|[a-z0-9_.-]+):(\d{1,5})$/i;
 
 /** Returns one sentence for each problem. */
-export function validateEtcdOptions(options: EtcdOptions): readonly string[] {
+export function validateEtcdOptions(options: EtcdConnection & Partial<EtcdOptions>): readonly string[] {
   const { endpoints, prefix, caFile, certFile, keyFile, user, passwordFile, clusterId } = options;
   const files = [caFile, certFile, keyFile, passwordFile].filter((file) => file !== undefined);
   const plain = endpoints.filter((endpoint) => endpoint.toLowerCase().startsWith("http:"));

@@ -32,6 +32,7 @@ import type { Name, NodeName } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import { getOwn, memoize } from "../../model/records.js";
 import { shellLine, shellQuote } from "../../model/shell.js";
+import { arbitrationEdits } from "../etcd/declaration.js";
 
 /** The parts of quorate.yaml that describe the whole cluster. */
 interface ClusterFile {
@@ -67,6 +68,9 @@ export function describeFileDrift(
     return publicText`differs from the cluster (${change}); ${remedy}`;
   }
   if (!file.content || isEmptyVersion(revision.version)) return undefined;
+  const { arbitration } = file.content;
+  if (arbitration && arbitrationEdits(membership, arbitration, "").length > 0)
+    return publicText`differs from the cluster in etcd or tickets; update it, or run \`crm configure apply ${shellQuote(file.path)}\` there`;
   const compared = comparedParts(file.content, revision);
   if (deepEqual(compared, lastMatches.get(file.content))) return undefined;
   const [removed] = listRemovedParameters(file.content.configuration);

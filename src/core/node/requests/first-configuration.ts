@@ -11,11 +11,15 @@
 
 import { NODE_FILE, updateRecord } from "../../cib/applied-file/record.js";
 import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
+import { arbitrationEdits } from "../../cluster/etcd/declaration.js";
+import { applyMembershipEdits, type MembershipEditResult } from "../../cluster/quorum/membership-edits.js";
 import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { LISTEN_MS } from "../../protocol/announcement.js";
+import type { FileContent } from "../../protocol/host-io.js";
 import { canLoadNodeFile, proposeRevision } from "../config/commit.js";
+import { currentMembershipConfig } from "../context/queries.js";
 import { journalTestMessage } from "../journal/verdicts.js";
 import { isListening } from "../peers/discovery.js";
 import { awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
@@ -34,7 +38,9 @@ export function loadFirstConfiguration(context: StepContext): void {
   // A member that hears an existing cluster leaves the view.
   if (isListening(state) || now.mono < context.dc.installedAt + LISTEN_MS) return;
   if (!canLoadNodeFile(context)) return;
-  const refusal = checkConfiguration(context, content.configuration, content.secrets);
+  const membership = withArbitration(context, content);
+  const refusal =
+    membership?.kind === "refused" ? membership : checkConfiguration(context, content.configuration, content.secrets);
   if (refusal) {
     context.trace("error", "config.file-refused", {}, `cannot load quorate.yaml: ${refusal.message}`);
     refuseFile(context, publicText`was refused by the cluster; the log of ${context.self} has the reason`);
@@ -46,10 +52,24 @@ export function loadFirstConfiguration(context: StepContext): void {
     comment: traceCause(context, cause("first-configuration", [], "load the first configuration from quorate.yaml")),
     configuration: content.configuration,
     ...(content.secrets && { secrets: content.secrets }),
+    ...(membership?.kind === "edited" && { membership: membership.config }),
     applied: updateRecord(NODE_FILE, undefined, content, now.wall),
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
   journalTestMessage(context, content.configuration);
+}
+
+/**
+ * Adds the file's etcd and tickets, if it has any. No vote changes, because the file's quorum options apply already. The
+ * file and the time tell this cluster from others of its name.
+ */
+function withArbitration(
+  { state, now }: StepContext,
+  { arbitration, digest }: FileContent,
+): MembershipEditResult | undefined {
+  const membership = currentMembershipConfig(state);
+  const clusterId = `${digest}-${Math.floor(now.wall)}`;
+  return arbitration && applyMembershipEdits(membership, arbitrationEdits(membership, arbitration, clusterId));
 }
 
 /** Returns the monotonic time of the next attempt to load the first configuration, or Infinity if none is due. */
