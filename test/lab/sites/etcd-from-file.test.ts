@@ -53,7 +53,7 @@ await inLab(import.meta.url, () => {
     for (const node of nodes) await node.runOrFail(programArgv("crm", "cluster", "start"));
     await shows("cluster etcd show", /State: +connected/);
     await shows("site ticket show shop", /granted/);
-    await shows("cluster quorum", /Total votes: +3/);
+    await shows("cluster quorum", /3 of 3 votes \(1 from the witness\)/);
 
     write({ shop: { lease: "5s", preferred: "east" }, mail: null });
     await shows("status", /differs from the cluster in etcd or tickets/);
