@@ -84,6 +84,7 @@
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
  *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness test fails
+ *   shared-disk sound|missing|cloned|mounted|silent NODE...   what the test of a new mount finds; see world/shared-disk.ts
  *   health CHECK passes|fails|hangs|taken NODE...   the service that a check tests; hangs: until its stop; taken: by a stranger
  *   checks                                    the results in the DC's status
  *   attribute NODE NAME [VALUE] [delay=5s]    set or delete a transient attribute, as an agent would
@@ -182,6 +183,7 @@ import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { membershipConfig } from "../world/options.js";
 import { DAMAGES } from "../world/ports.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
+import { DISK_CONDITIONS } from "../world/shared-disk.js";
 import type { World } from "../world/world.js";
 import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
 import { controlEtcd } from "./etcd-verbs.js";
@@ -428,6 +430,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
       }),
     ),
   etcd: (scenario, { positional }) => controlEtcd(scenario, positional),
+  "shared-disk": ({ world }, { positional: [word, ...nodes] }) => {
+    const condition = DISK_CONDITIONS.find((each) => each === word);
+    if (!condition) throw new RangeError(`unknown condition "${word}"; use one of: ${DISK_CONDITIONS.join(", ")}`);
+    return forEachNode(nodes, (node) => world.sharedDisks.set(node, condition));
+  },
   provider: ({ world }, { positional }) => controlProvider(world, positional),
   site: (scenario, { positional }) => withoutOutput(() => scenario.selectWorld(requireArgument(positional, 0))),
   sites: ({ world }, { positional }) => {

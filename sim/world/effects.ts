@@ -36,6 +36,7 @@ import { describeAgents, type FenceDevices, fenceTarget } from "./fence-devices.
 import type { Lifecycle } from "./lifecycle.js";
 import type { Daemon, Machine } from "./machine.js";
 import { simulatePreflight, testEtcd } from "./preflight.js";
+import { answerDiskQuery } from "./shared-disk.js";
 import type { WorldState } from "./state.js";
 import { transmit } from "./wire.js";
 
@@ -127,7 +128,10 @@ export class Effects<State> {
           this.loop.deliver(daemon, { kind: "host-task-finished", task, result });
         };
         if (task.task === "try-driver") this.world.provider.runDriver(daemon.node, JSON.parse(task.subject), finish);
-        else finish(this.world.segment.ports.runTask(daemon.node, task));
+        else if (task.task === "inspect-disks") {
+          const condition = this.world.sharedDisks.get(daemon.node) ?? "sound";
+          if (condition !== "silent") finish(answerDiskQuery(daemon.node, condition, JSON.parse(task.subject)));
+        } else finish(this.world.segment.ports.runTask(daemon.node, task));
         return;
       }
       case "run-file-task":

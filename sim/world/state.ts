@@ -23,6 +23,7 @@ import { membershipConfig, type WorldOptions } from "./options.js";
 import { Provider } from "./provider.js";
 import type { Receiver } from "./receiver.js";
 import { Segment } from "./segment.js";
+import type { DiskCondition } from "./shared-disk.js";
 import { Witness } from "./witness.js";
 
 export class WorldState<State> {
@@ -54,6 +55,7 @@ export class WorldState<State> {
   mayExtendLeases = false;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
   readonly provider: Provider = new Provider(this);
+  readonly sharedDisks = new Map<NodeName, DiskCondition>();
   readonly segment: Segment = new Segment(this.machinesByName, this.provider, () => this.invariants.configuration);
   readonly #allNodes: MembershipConfig;
 

@@ -53,7 +53,7 @@ async function byName<T>(names: readonly string[], read: (name: string) => Promi
 }
 
 /** `path` is the directory without links, and `all` has those of all new mounts. */
-async function readDirectory(directory: string, path: string, all: readonly string[]): Promise<DirectoryFacts> {
+export async function readDirectory(directory: string, path: string, all: readonly string[]): Promise<DirectoryFacts> {
   const pruned = all.filter((each) => each !== path).flatMap((each) => ["-path", each, "-prune", "-o"]);
   const result = await runTool(["find", path, "-xdev", ...pruned, "!", "-type", "d", "-print", "-quit"]);
   const example = result.stdout.trimEnd();

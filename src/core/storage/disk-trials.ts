@@ -96,7 +96,7 @@ export function planDiskTrials(current: ClusterView, next: ClusterView): DiskTri
       present,
       configured: all.map((mount) => ({ ...mount, isOwn: parts.some(({ id }) => id === mount.id) })),
       mountUnits: next.settings.primitives.flatMap(({ agent }) => (agent.type.endsWith(".mount") ? agent.type : [])),
-      unfenced: runners.flatMap((node) => findFencingGap(current, next, disks, node) ?? []),
+      unfenced: nodes.flatMap((node) => findFencingGap(current, next, disks, node) ?? []),
     };
   });
 }

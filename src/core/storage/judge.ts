@@ -43,8 +43,16 @@ export function judgeDisks(trial: DiskTrial, answers: DiskAnswers): DiskFinding[
   ]);
 }
 
-function judgeFencing({ unfenced }: DiskTrial): DiskFinding[] {
-  return unfenced.map(({ node, cause, isOfRequires }) => ({
+function judgeFencing({ unfenced, runners }: DiskTrial): DiskFinding[] {
+  const ofRunners = unfenced.filter(({ node }) => runners.includes(node));
+  // A failover needs only the holder to be fenced, but no service starts while any lost node awaits that.
+  if (ofRunners.length === 0)
+    return unfenced.map(({ node, cause }) => ({
+      kind: "unfenced-voter",
+      nodes: [node],
+      problem: `${cause}: if this node is lost, the service keeps running, but cannot start or move until the node is back, or confirmed to be off`,
+    }));
+  return ofRunners.map(({ node, cause, isOfRequires }) => ({
     kind: "no-fencing",
     nodes: [node],
     problem: `the disk needs fencing, because two mounts destroy its file system, but ${cause}`,

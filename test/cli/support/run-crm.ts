@@ -21,10 +21,10 @@ export async function runCrm(script: string, { answerQuestion, clock }: Surround
   const isTty = answerQuestion !== undefined;
   const prompt = async () => answerQuestion?.();
   const terminal = { isTty, print, printError: print, prompt, promptSecret: prompt };
-  const options = { ...NO_OPTIONS, yes: !isTty };
+  const options = { ...NO_OPTIONS, yes: !isTty, force: script.startsWith("--force ") };
   const session = new Session(terminal, options, process.env, clock);
   let level: string | undefined;
-  for (const line of script.split("; ")) {
+  for (const line of script.replace(/^--force /, "").split("; ")) {
     const outcome = await runLine(line.split(" "), { options, level }, session).finally(() => session.close());
     if (outcome.kind === "go") level = outcome.level;
     if (outcome.kind === "done" && outcome.exitCode !== ExitCode.ok) return { exitCode: outcome.exitCode, output };

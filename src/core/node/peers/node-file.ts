@@ -6,6 +6,7 @@
 import { providerAddresses } from "../../cib/addresses/provider-addresses.js";
 import type { PeerInfo } from "../../cluster/membership/heartbeat.js";
 import { memberNames } from "../../cluster/membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
@@ -44,6 +45,20 @@ function findDriverProblem(state: NodeState): PublicText | undefined {
     : publicText`is loaded after the trial of the provider's driver`;
 }
 
+/** Sets or ends the DC's refusal of the mounts in the file, and returns whether that is news. */
+export function setDiskRefusal(context: StepContext, digest: string, problem: PublicText | undefined): boolean {
+  if (problem === findDiskProblem(context.state)) return false;
+  setPeersState(context, { diskRefusal: problem && { digest, view: context.dc.view.id, problem } });
+  return true;
+}
+
+/** A refusal ends with its view, because only the DC repeats the test. */
+function findDiskProblem(state: NodeState): PublicText | undefined {
+  const { file, diskRefusal } = state.peers;
+  if (!diskRefusal || diskRefusal.digest !== file.content?.digest || hasConfiguration(state)) return undefined;
+  return deepEqual(diskRefusal.view, state.membership.view?.id) ? diskRefusal.problem : undefined;
+}
+
 function isMember({ membership }: NodeState, node: NodeName): boolean {
   return memberNames(membership.view).includes(node);
 }
@@ -52,6 +67,11 @@ type FileInfo = Pick<PeerInfo, "fileDigest" | "fileProblem">;
 
 /** Returns the fields that this node's heartbeats carry. */
 export function localFileInfo(state: NodeState): FileInfo {
+  const fileProblem = findDiskProblem(state);
+  return fileProblem ? { fileProblem } : ownFileInfo(state);
+}
+
+function ownFileInfo(state: NodeState): FileInfo {
   const { content } = state.peers.file;
   const problem = state.peers.file.problem ?? findDriverProblem(state);
   if (problem) return { fileProblem: problem };
@@ -59,11 +79,16 @@ export function localFileInfo(state: NodeState): FileInfo {
 }
 
 function fileInfoOf(state: NodeState, node: NodeName): FileInfo {
-  return node === state.settings.self ? localFileInfo(state) : (state.peers.peerInfo[node]?.file ?? {});
+  return node === state.settings.self ? ownFileInfo(state) : (state.peers.peerInfo[node]?.file ?? {});
+}
+
+/** Returns whether all nodes have this node's file, and its mounts have not been refused. */
+export function allNodesAgreeOnFile(state: NodeState): boolean {
+  return allNodesHaveFile(state) && !findDiskProblem(state);
 }
 
 /** Returns whether every node of the cluster is a member and has this node's file, and no other node is heard. */
-export function allNodesAgreeOnFile(state: NodeState): boolean {
+export function allNodesHaveFile(state: NodeState): boolean {
   if (Object.keys(state.peers.rejections).length > 0) return false;
   const digest = state.peers.file.content?.digest;
   const agrees = (node: NodeName) => isMember(state, node) && fileInfoOf(state, node).fileDigest === digest;
@@ -90,8 +115,8 @@ function findOwnProblem(state: NodeState): PublicText | undefined {
   const isAbsent = (node: NodeName) => node !== state.settings.self && !isMember(state, node);
   const absent: readonly NodeName[] = sortedKeys(state.membershipConfig.nodes).filter(isAbsent);
   if (problem || !awaitsFirstConfiguration(state)) return problem;
-  if (absent.length === 0)
-    return allNodesAgreeOnFile(state) ? publicText`is about to be loaded` : findDriverProblem(state);
+  if (absent.length === 0 && allNodesAgreeOnFile(state)) return publicText`is about to be loaded`;
+  if (absent.length === 0) return findDiskProblem(state) ?? findDriverProblem(state);
   const wait = publicText`is loaded when all nodes have joined; start ${joinPublic(absent, ", ")} with the same file and key`;
   if (!isQuorate(state)) return wait;
   return publicText`${wait}, or, if ${absent.length > 1 ? "they are" : "it is"} off, go ahead with \`crm configure apply /etc/quorate/quorate.yaml\``;

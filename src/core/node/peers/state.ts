@@ -9,6 +9,7 @@ import type { Millis } from "../../model/duration.js";
 import type { Name, NodeName } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { Now } from "../../model/step.js";
+import type { ViewId } from "../../model/view-id.js";
 import type { Endpoint, RejectionReason, RemovalNotice } from "../../protocol/announcement.js";
 import type {
   ConnectionSample,
@@ -57,6 +58,8 @@ export interface PeersSlice {
   readonly file: NodeFileReport;
   /** The outcome of this node's trial of the drivers in the file with this digest (requests/first-drivers.ts). */
   readonly driverVerdict?: { readonly digest: string; readonly kind: "accepted" | "refused" };
+  /** Why this node, as the DC of `view`, does not load the file with this digest (requests/first-disks.ts). */
+  readonly diskRefusal?: { readonly digest: string; readonly view: ViewId; readonly problem: PublicText } | undefined;
   /** Monotonic time of this node's last announcement. */
   readonly announcedAt: number;
   /** By the name of the other node, and the monotonic time at which each was last confirmed (announcements.ts). */

@@ -75,6 +75,7 @@ export const PEERS = {
     a.peers.removalNotice !== b.peers.removalNotice ||
     a.peers.file !== b.peers.file ||
     a.peers.driverVerdict !== b.peers.driverVerdict ||
+    a.peers.diskRefusal !== b.peers.diskRefusal ||
     a.peers.keyFileProblem !== b.peers.keyFileProblem,
 } as const satisfies Subsystem<NodeState>;
 

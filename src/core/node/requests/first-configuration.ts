@@ -22,8 +22,9 @@ import { canLoadNodeFile, proposeRevision } from "../config/commit.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { journalTestMessage } from "../journal/verdicts.js";
 import { isListening } from "../peers/discovery.js";
-import { awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
+import { allNodesHaveFile, awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
 import { checkConfiguration } from "./configuration.js";
+import { testFirstDisks } from "./first-disks.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setRequestsDcState } from "./writer.js";
 
@@ -37,7 +38,11 @@ export function loadFirstConfiguration(context: StepContext): void {
   setRequestsDcState(context, { nextLoadAt: now.mono + RETRY_MS });
   // A member that hears an existing cluster leaves the view.
   if (isListening(state) || now.mono < context.dc.installedAt + LISTEN_MS) return;
-  if (!canLoadNodeFile(context)) return;
+  if (!allNodesHaveFile(state)) {
+    if (context.dc.requests.diskRound) setRequestsDcState(context, { diskRound: undefined });
+    return;
+  }
+  if (!testFirstDisks(context, content.digest, content.configuration) || !canLoadNodeFile(context)) return;
   const membership = withArbitration(context, content);
   const refusal =
     membership?.kind === "refused" ? membership : checkConfiguration(context, content.configuration, content.secrets);

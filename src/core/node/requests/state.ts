@@ -2,6 +2,8 @@
 
 import type { QueuedRequest } from "../../protocol/client-api.js";
 import type { OneShotMove } from "../../resources/scheduler/move-request.js";
+import type { DiskTrial } from "../../storage/disk-trials.js";
+import type { DiskAnswers } from "../../storage/judge.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Files } from "../files/state.js";
@@ -36,6 +38,18 @@ export interface RequestsDcSlice {
   readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: OneShotMove }>>;
   /** The earliest monotonic time of the next attempt to write the first configuration. */
   readonly nextLoadAt: number;
+  readonly diskRound?: DiskRound | undefined;
+}
+
+/** One test of the mounts in quorate.yaml (first-disks.ts). Times are monotonic. */
+export interface DiskRound {
+  readonly digest: string;
+  /** One for each set-up. `id` is that of its requests. */
+  readonly tests: readonly { readonly id: number; readonly trial: DiskTrial; readonly answers: DiskAnswers }[];
+  readonly answersDueAt: number;
+  readonly isJudged: boolean;
+  /** The time of the next round. */
+  readonly nextAt: number;
 }
 
 export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };

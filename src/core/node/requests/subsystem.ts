@@ -7,6 +7,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { recordObtained } from "../files/distribution.js";
 import { handleDcRequest, handleQueuedRequests } from "./dispatch.js";
 import { firstConfigurationDeadline, loadFirstConfiguration } from "./first-configuration.js";
+import { receiveDiskAnswer } from "./first-disks.js";
 import { firstDriverDeadline, handleFirstDriverResult, tryFirstDrivers } from "./first-drivers.js";
 import { relayResponse } from "./forwarding.js";
 import { answerHostTask, startHostTask } from "./host-tasks.js";
@@ -33,7 +34,9 @@ export const REQUESTS = {
       const queued = recordObtained(context, from.node, message);
       if (queued) handleDcRequest(context, queued);
     },
-    "relayed-response": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
+    "relayed-response": (context, { node, id, response }, from) => {
+      if (!receiveDiskAnswer(context, from.node, id, response)) replyToClient(context, { node, id }, response);
+    },
     request: (context, { id, author, request }, from) =>
       handleDcRequest(context, { from: from.node, id, author, request }),
   },

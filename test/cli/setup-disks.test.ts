@@ -1,0 +1,36 @@
+/** The refusals of a new mount, in the commands that can add one. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ExitCode } from "../../src/cli/common/exit-codes.js";
+import { AS_ROOT } from "./support/provider-cluster.js";
+import { nodeOf, openCluster } from "./support/served-cluster.js";
+
+const FENCED = "property stonith-enabled=true\nprimitive power stonith:fence_sim";
+const SET_UP = "setup service --name db --unit db --vip 198.18.0.100 --mount /dev/disk/by-id/wwn-1:/srv/db";
+
+test("--force accepts a doubt but no second mount, and only a new mount is tested", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, FENCED);
+  cluster.step("shared-disk mounted lb3");
+  for (const option of ["--dry-run", "--force"])
+    assert.match(await cluster.crm(`${SET_UP} ${option}`, ExitCode.unsafe), /lb3: FAILED: .* is mounted on \/mnt/);
+  cluster.step("shared-disk cloned lb3");
+  assert.match(await cluster.crm(SET_UP, ExitCode.unsafe), /is not the same disk.*again with --force/s);
+  assert.match(await cluster.crm(`${SET_UP} --force`), /WARNING: .*is not the same disk/);
+
+  const move = "resource param db-mount set directory /srv/new";
+  assert.match(await cluster.crm(move, ExitCode.unsafe), /is not the same disk/);
+  await cluster.crm(`--force ${move}`);
+  cluster.step("shared-disk mounted lb3");
+  await cluster.crm("configure rollback");
+  assert.match(await cluster.crm(SET_UP), /already up to date/);
+});
+
+test("a service fails over although the node that only votes has no fence device", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, `${FENCED} params pcmk_host_list="lb2 lb3"`);
+  cluster.step("shared-disk missing lb1");
+  assert.match(await cluster.crm(`${SET_UP} --nodes lb2 lb3`), /On lb2, lb3, .* is the same disk/);
+  const holder = nodeOf(cluster, "db-mount");
+  cluster.step(`crash ${holder}`);
+  cluster.runFor(60_000);
+  assert.equal(nodeOf(cluster, "db-mount"), holder === "lb2" ? "lb3" : "lb2");
+});
