@@ -1,3 +1,4 @@
+// Tags: full
 /** The refusals of a new mount, in the commands that can add one. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
