@@ -26,8 +26,8 @@ test("--force accepts a doubt but no second mount, and only a new mount is teste
   assert.match(await cluster.crm(SET_UP), /already up to date/);
 });
 
-test("a service fails over although the node that only votes has no fence device", AS_ROOT, async (context) => {
-  const cluster = await openCluster(context, `${FENCED} params pcmk_host_list="lb2 lb3"`);
+test("a service fails over although the node that only votes has no disk", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, FENCED);
   cluster.step("shared-disk missing lb1");
   assert.match(await cluster.crm(`${SET_UP} --nodes lb2 lb3`), /On lb2, lb3, .* is the same disk/);
   const holder = nodeOf(cluster, "db-mount");

@@ -13,7 +13,7 @@ import { type NodeName, sortedNames } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { currentView } from "../resources/scheduler/current.js";
 import { allowsFailover, describeGap, protectionOf } from "../resources/scheduler/protection.js";
-import { hasDisk, runnersOf } from "../storage/disk-trials.js";
+import { hasDisk } from "../storage/disk-trials.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
 import { failuresOf, newlyExclusiveUnits, type TrialResult } from "./trials.js";
@@ -68,7 +68,7 @@ export function unfencedSetups(before: ClusterState, after: ClusterState, now: n
     const view = currentView(inputWithSecrets(after, now));
     const blocked = view.settings.primitives
       .filter(({ id }) => id === server.id)
-      .flatMap((unit) => runnersOf(setup, view).map((node) => protectionOf(view, unit, node)))
+      .flatMap((unit) => view.nodes.map((node) => protectionOf(view, unit, node.name)))
       .find((protection) => !allowsFailover(protection));
     if (blocked?.kind !== "nothing") return [];
     const reason = [

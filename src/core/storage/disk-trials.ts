@@ -114,7 +114,7 @@ export function queryOf({ mounts, present, configured, mountUnits, unit, drbd }:
 }
 
 /** Returns the nodes that may run the set-up. */
-export function runnersOf({ nodes }: StoredSetup, view: ClusterView): NodeName[] {
+function runnersOf({ nodes }: StoredSetup, view: ClusterView): NodeName[] {
   return view.nodes.map(({ name }) => name).filter((name) => nodes.length === 0 || nodes.includes(name));
 }
 

@@ -5,7 +5,7 @@ import type { NodeName } from "../model/names.js";
 /**
  * - `fatal`: the change is refused, even with `--force`.
  * - `refused`: the change is refused. The finding can be wrong, so `--force` overrides it.
- * - `untested`: only a warning, such as that a test has to wait because the device does not run yet.
+ * - `untested`: a warning that a test has to wait, because the device does not run yet.
  * - `passed`: a note on what was verified.
  */
 export type FindingLevel = "fatal" | "refused" | "untested" | "passed";
@@ -33,7 +33,6 @@ export const DISK_FINDINGS = {
   "drbd-setting": { level: "refused", summary: "its DRBD resource lacks protocol C or the cluster's handlers" },
   "drbd-at-boot": { level: "refused", summary: "a unit starts DRBD at a boot" },
   "drbd-stale": { level: "refused", summary: "its DRBD resource is not connected and up to date" },
-  "unfenced-voter": { level: "untested", summary: "a node that only votes has no fencing" },
   deferred: { level: "untested", summary: "its device cannot be tested yet" },
   "same-disk": { level: "passed", summary: "the nodes see the same disk" },
 } as const satisfies Record<string, { readonly level: FindingLevel; readonly summary: string }>;

@@ -44,22 +44,24 @@ export function judgeDisks(trial: DiskTrial, answers: DiskAnswers): DiskFinding[
 }
 
 function judgeFencing({ unfenced, runners }: DiskTrial): DiskFinding[] {
-  const ofRunners = unfenced.filter(({ node }) => runners.includes(node));
-  // A failover needs only the holder to be fenced, but no service starts while any lost node awaits that.
-  if (ofRunners.length === 0)
-    return unfenced.map(({ node, cause }) => ({
-      kind: "unfenced-voter",
+  const onlyVoters = unfenced.every(({ node }) => !runners.includes(node));
+  return unfenced.map(({ node, cause, isOfRequires }): DiskFinding => {
+    if (onlyVoters)
+      return {
+        kind: "no-fencing",
+        nodes: [node],
+        problem: `${cause}, and the service starts nowhere while a lost node waits for fencing`,
+        remedy: "Run `crm fence add` for that node too, or replace it with a witness",
+      };
+    return {
+      kind: "no-fencing",
       nodes: [node],
-      problem: `${cause}: if this node is lost, the service keeps running, but cannot start or move until the node is back, or confirmed to be off`,
-    }));
-  return ofRunners.map(({ node, cause, isOfRequires }) => ({
-    kind: "no-fencing",
-    nodes: [node],
-    problem: `the disk needs fencing, because two mounts destroy its file system, but ${cause}`,
-    remedy: isOfRequires
-      ? "Remove that meta-attribute"
-      : "Set up fencing first, with `crm fence add` or a watchdog: see docs/how-to/fencing.md",
-  }));
+      problem: `the disk needs fencing, because two mounts destroy its file system, but ${cause}`,
+      remedy: isOfRequires
+        ? "Remove that meta-attribute"
+        : "Set up fencing first, with `crm fence add` or a watchdog: see docs/how-to/fencing.md",
+    };
+  });
 }
 
 /** `error` is undefined for an offline node. */

@@ -136,9 +136,9 @@ test("a node that only votes needs no disk, but must not mount it", () => {
   assert.equal(judge(EMPTY, after, { lb3: { ...device({ serials: ["own"] }), ...mounted("/mnt", "8:16") } }), "");
 });
 
-test("a node that only votes gets a warning if it has no fence device", () => {
+test("a node that only votes needs fencing too, because its loss would hold every start", () => {
   const before = stateOf(`${FENCED} params pcmk_host_list="lb1 lb2"`);
-  assert.equal(judge(before, withService(before, { nodes: ["lb1 lb2"] })), "untested unfenced-voter lb3");
+  assert.equal(judge(before, withService(before, { nodes: ["lb1 lb2"] })), "fatal no-fencing lb3");
 });
 
 test("an offline node does not pass", () => {
