@@ -24,10 +24,9 @@ export function exitReason(result: AgentResult, timeoutMs: number): string {
       return oneLine(`killed by ${result.signal}${reasonSuffix(reportedReason(result))}`);
     case "exited": {
       const reported = reportedReason(result);
-      return oneLine(
-        reported ??
-          (NORMAL_EXIT_CODES.includes(result.rc) ? "" : (lastError(result.stderr) ?? lastLine(result.stderr) ?? "")),
-      );
+      if (NORMAL_EXIT_CODES.includes(result.rc)) return oneLine(reported ?? "");
+      if (reported !== undefined) return oneLine(reported + reasonSuffix(mountError(result.stderr, reported)));
+      return oneLine(lastError(result.stderr) ?? lastLine(result.stderr) ?? "");
     }
   }
 }
@@ -45,6 +44,12 @@ export function oneLine(text: string): string {
  */
 function reportedReason({ stderr, trace = "" }: AgentOutput): string | undefined {
   return [...`${trace}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
+}
+
+/** Returns the last message of mount(8) or umount(8). The agent `Filesystem` reports only that they have failed. */
+function mountError(stderr: string, reported: string): string | undefined {
+  const message = [...stderr.matchAll(/^u?mount(?:\.\w+)?: .*$/gm)].at(-1)?.[0];
+  return message !== undefined && reported.includes(message) ? undefined : message;
 }
 
 function lastError(stderr: string): string | undefined {
