@@ -38,6 +38,9 @@ export function judgeDevice(trial: DiskTrial, mount: NewMount, facts: ReadonlyMa
   const findings: DiskFinding[] = [];
   const sound = new Map<NodeName, BlockDevice>();
   const layers = [...trial.needs, ...(trial.drbd ? [`DRBD resource ${trial.drbd.resource}`] : [])].join(" and ");
+  const isFormatted = [...facts.values()].some(
+    (own) => blockDeviceOf(own, mount.device)?.content.kind === "file-system",
+  );
   for (const [node, own] of facts) {
     if (!trial.runners.includes(node)) continue;
     const device = blockDeviceOf(own, mount.device);
@@ -50,7 +53,7 @@ export function judgeDevice(trial: DiskTrial, mount: NewMount, facts: ReadonlyMa
       findings.push({ kind: "deferred", nodes: [node], problem });
       continue;
     }
-    const fault = findFault(mount, device);
+    const fault = findFault(mount, device, isFormatted);
     if (fault) findings.push({ ...fault, nodes: [node] });
     else if (device) sound.set(node, device);
   }
@@ -73,7 +76,12 @@ function describeUnstableName(node: NodeName, mount: NewMount, device: BlockDevi
   };
 }
 
-function findFault(mount: NewMount, device: BlockDevice | undefined): Omit<DiskFinding, "nodes"> | undefined {
+/** `isFormatted`: some node sees a file system under this name. */
+function findFault(
+  mount: NewMount,
+  device: BlockDevice | undefined,
+  isFormatted: boolean,
+): Omit<DiskFinding, "nodes"> | undefined {
   const name = mount.device;
   if (!device)
     return {
@@ -88,6 +96,8 @@ function findFault(mount: NewMount, device: BlockDevice | undefined): Omit<DiskF
     case "unreadable":
       return { kind: "not-inspected", problem: `${name} cannot be read: ${content.reason}` };
     case "empty":
+      if (isFormatted)
+        return refuse(`${name} has no file system, unlike on another node`, "Attach the same disk to all nodes");
       return refuse(
         `${name} has no file system`,
         `Quorate never formats a disk. If it is the right one, run \`mkfs.ext4 ${shellQuote(name)}\` on one node`,

@@ -47,6 +47,8 @@ function findOtherMounts(trial: DiskTrial, mount: NewMount, node: NodeName, fact
     const other = realPathOf(facts, directory);
     return id !== mount.id && (isOwn ? other === path : isWithin(other, path) || isWithin(path, other));
   });
+  const isMountedInside = (directory: string) =>
+    ofCluster.some((entry) => entry.directory === realPathOf(facts, directory) && isInside(entry.directory));
   const danger = `and a stop of the mount on ${mount.directory} would unmount it`;
   return [
     ...mounted.map(
@@ -65,7 +67,7 @@ function findOtherMounts(trial: DiskTrial, mount: NewMount, node: NodeName, fact
     ),
     ...resources.map(
       ({ id, directory }): NodeFinding => ({
-        kind: "directory-claimed",
+        kind: isMountedInside(directory) ? "directory-in-use" : "directory-claimed",
         problem: `the resource ${id} mounts ${directory}, so it and the mount on ${mount.directory} could unmount each other`,
         remedy: "Choose another directory. If that resource has to be mounted first, name it with the option needs",
       }),
@@ -89,34 +91,47 @@ function judgeContent(trial: DiskTrial, mount: NewMount, node: NodeName, facts: 
       },
     ];
   // The files are those of a mount that has its own finding. Advice to move them would be wrong.
-  const paths = trial.mounts.map((each) => realPathOf(facts, each.directory));
+  const paths = trial.mounts.flatMap((each) => (each.newOn.includes(node) ? realPathOf(facts, each.directory) : []));
   const top = paths.filter((each) => isWithin(path, each)).sort()[0] ?? path;
   if (facts.mounted.some((entry) => isWithin(entry.directory, top) && isWithin(path, entry.directory))) return [];
+  const device = blockDeviceOf(facts, mount.device);
+  const isInUse = trial.present.some(
+    (each) =>
+      each.activeOn.length > 0 && namesDevice(each.device, getOwn(facts.numbers, each.device), mount, device, []),
+  );
   return [
     {
       kind: "hidden-files",
       problem: `the mount would hide the files in ${directory}`,
-      remedy: describeMove(trial, mount, path, top),
+      remedy: describeMove(trial, mount, path, top, isInUse),
     },
   ];
 }
 
 /** `top` is the outermost new mount above `path`, or `path` itself. The old files must leave that too. */
-function describeMove({ unit, drbd, needs }: DiskTrial, mount: NewMount, path: string, top: string): string {
-  const copy = [
+function describeMove(trial: DiskTrial, mount: NewMount, path: string, top: string, isInUse: boolean): string {
+  const { unit, runningUnit, drbd, needs } = trial;
+  const quote = (commands: readonly (readonly string[])[]) => `\`${commands.map(shellLine).join(" && ")}\``;
+  const aside = `${top}${path.slice(top.length).replaceAll("/", "-")}.local`;
+  // The agent creates a missing directory, but not the target of a link.
+  const move = quote([["mv", "-T", path, aside], ...(path === mount.directory ? [] : [["mkdir", path]])]);
+  // A copy would mount the disk a second time.
+  if (isInUse) return `Stop the programs that use those files, and move them aside on each of those nodes: ${move}`;
+
+  const copy = quote([
     ...(drbd ? [["drbdadm", "primary", drbd.resource]] : []),
     ["mount", mount.device, "/mnt"],
     ["cp", "-a", `${path}/.`, "/mnt/"],
     ["umount", "/mnt"],
     ...(drbd ? [["drbdadm", "secondary", drbd.resource]] : []),
-  ];
-  const aside = `${top}${path.slice(top.length).replaceAll("/", "-")}.local`;
-  // The agent creates a missing directory, but not the target of a link.
-  const move = [["mv", "-T", path, aside], ...(path === mount.directory ? [] : [["mkdir", path]])];
-  const quote = (commands: readonly (readonly string[])[]) => `\`${commands.map(shellLine).join(" && ")}\``;
+  ]);
+  const stop = runningUnit
+    ? `Run \`crm --wait resource stop ${shellQuote(runningUnit)}\`, and start it again after this change`
+    : unit && `Run \`systemctl stop ${shellQuote(unit)}\` there`;
+  const source = needs.length > 0 ? "one node on which the device is active" : "one node";
   return [
-    ...(unit ? [`Run \`systemctl stop ${shellQuote(unit)}\` there`] : []),
-    `If the disk does not have the data yet, copy it from one node${needs.length > 0 ? ", with the device active there" : ""}: ${quote(copy)}`,
-    `Then move the files aside on each of those nodes: ${quote(move)}`,
+    ...(stop ? [stop] : []),
+    `If the disk does not have the data yet, and no node has mounted it, copy the files on ${source}: ${copy}`,
+    `Then move the files aside on each of those nodes: ${move}`,
   ].join(". ");
 }

@@ -49,6 +49,8 @@ export interface DiskTrial {
   /** The nodes that run all of `needs`, and are the primary of `drbd`. All nodes if there is neither. */
   readonly layerRunsOn: readonly NodeName[];
   readonly unit: string | undefined;
+  /** The resource of the unit, if the cluster has it already. */
+  readonly runningUnit: ResourceId | undefined;
   readonly present: readonly PresentMount[];
   /** All mounts of the configuration after the change. `isOwn`: a part of this set-up, or one of its `needs`. */
   readonly configured: readonly (ConfiguredMount & { readonly isOwn: boolean })[];
@@ -93,6 +95,7 @@ export function planDiskTrials(current: ClusterView, next: ClusterView): DiskTri
       needs: setup.needs,
       layerRunsOn: nodes.filter((node) => layers.every((id) => runsOn(current, id, node))),
       unit: setup.server?.agent.class === "systemd" ? setup.server.agent.type : undefined,
+      runningUnit: findSetup(current.input.configuration, setup.name)?.server?.id,
       present,
       configured: all.map((mount) => ({ ...mount, isOwn: parts.some(({ id }) => id === mount.id) })),
       mountUnits: next.settings.primitives.flatMap(({ agent }) => (agent.type.endsWith(".mount") ? agent.type : [])),

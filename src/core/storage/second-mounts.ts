@@ -49,7 +49,7 @@ export function findSecondMounts(
   }
 
   const hasDevice = (other: ConfiguredMount) =>
-    other.device === mount.device ||
+    mapperName(other.device) === mapperName(mount.device) ||
     [...facts].some(
       ([node, own]) =>
         trial.runners.includes(node) &&
@@ -98,13 +98,19 @@ export function namesDevice(
   device: BlockDevice | undefined,
   others: readonly BlockDevice[],
 ): boolean {
-  if (name === mount.device) return true;
+  if (mapperName(name) === mapperName(mount.device)) return true;
   if (device && number !== undefined && [device.number, ...device.relatives].includes(number)) return true;
   const tag = parseTag(name);
   if (!tag) return false;
   if (deepEqual(tag, parseTag(mount.device))) return true;
   const readers = device?.content.kind === "file-system" ? [device] : others;
   return readers.some((each) => getOwn(tagsOf(each), tag.name)?.toLowerCase() === tag.value);
+}
+
+/** Returns the other name of a logical volume, so that the two match even while it is inactive. */
+function mapperName(name: string): string {
+  const [, group, volume] = /^\/dev\/(?!mapper\/)([^/]+)\/([^/]+)$/.exec(name) ?? [];
+  return group && volume ? `/dev/mapper/${group.replaceAll("-", "--")}-${volume.replaceAll("-", "--")}` : name;
 }
 
 function parseTag(text: string): { readonly name: string; readonly value: string } | undefined {

@@ -188,3 +188,29 @@ test("a disk does not pass to another set-up in one change, unless the unmount c
       "fatal mounted-twice lb1",
     );
 });
+
+test("no advice mounts or formats a disk that has the data, or stops a unit behind the cluster's back", () => {
+  const adviceOf = (...args: Parameters<typeof findingsOf>) =>
+    findingsOf(...args)
+      .map(describeDiskFinding)
+      .join();
+  const pair = runningService({ nodes: ["lb1 lb2"] });
+  const all = { directories: { "/srv/db": FILES } };
+  assert.match(adviceOf(pair, withService(pair, { nodes: [] }), { all, lb1: OWN_MOUNT }), /^[^`]*`mv -T [^`]*`$/);
+  assert.doesNotMatch(adviceOf(EMPTY, NEW, { lb2: device({ content: { kind: "empty" } }) }), /mkfs/);
+  const diskless = withService(EMPTY, { mount: [] });
+  assert.match(adviceOf(diskless, withService(diskless), { all }), /crm --wait resource stop db-unit/);
+});
+
+test("both names of an inactive logical volume match", () => {
+  const before = stateOf(`${FENCED}\nprimitive vg Dummy`);
+  const after = withService(before, { needs: ["vg"], mount: ["/dev/my-vg/db:/srv/db"] });
+  const lb2 = atBoot("/dev/mapper/my--vg-db");
+  assert.equal(judge(before, after, { lb2 }), `${TWICE}; untested deferred lb1,lb2,lb3`);
+});
+
+test("the directory of another set-up's mount is refused, and fatally where that is mounted", () => {
+  const after = withService(RUNNING, { name: ["b"], unit: ["b"], vip: ["198.18.0.101"], mount: ["/dev/vg/b:/srv/db"] });
+  const changes = { all: device({ number: "253:0" }, "/dev/vg/b"), lb1: OWN_MOUNT };
+  assert.equal(judge(RUNNING, after, changes), "fatal directory-in-use lb1; refused directory-claimed lb2,lb3");
+});
