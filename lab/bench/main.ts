@@ -22,6 +22,7 @@ import { heartbeat } from "./heartbeat.js";
 import { idle } from "./idle.js";
 import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
+import { database } from "./peers/database/bench.js";
 import { provider } from "./provider.js";
 import { describeMachine, publishSection } from "./publishing.js";
 import { resources } from "./resources.js";
@@ -47,6 +48,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   heartbeat,
   etcd,
   idle,
+  database,
 };
 const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;

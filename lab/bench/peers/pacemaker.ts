@@ -61,7 +61,7 @@ export class Pacemaker implements Stack {
   async settle(): Promise<void> {
     let lastReason = "no node responds";
     for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
-      lastReason = await this.whyNotIdle();
+      lastReason = await whyNotIdle(this.anyMachine, MACHINE_NAMES);
       if (lastReason !== "") continue;
       if (!this.hasMoveConstraint) return;
       await this.anyMachine.runOrFail(["crm_resource", "--clear", "--resource", "vip"]);
@@ -88,23 +88,6 @@ export class Pacemaker implements Stack {
     const machine = this.machines.find(({ alive }) => alive);
     if (!machine) throw new LabError("no node has power");
     return machine;
-  }
-
-  private async status(): Promise<string> {
-    return (await this.anyMachine.run(["crm_mon", "-1", "--output-as=xml"])).stdout;
-  }
-
-  /** Returns why the cluster is not idle, or "" if it is. */
-  private async whyNotIdle(): Promise<string> {
-    const status = await this.status();
-    const offline = MACHINE_NAMES.filter((name) => !isOnline(status, name));
-    if (offline.length > 0) return `not online: ${offline.join(", ")}`;
-    const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
-      status.replace(/<node [^>]*>/g, ""),
-    );
-    if (busy) return `a resource is pending, failed or stopped: ${busy[0]}`;
-    const { stdout, stderr } = await this.anyMachine.run(["crmadmin", "--status", parseDc(status) ?? ""]);
-    return `${stdout}${stderr}`.includes("S_IDLE") ? "" : `the DC is busy: ${stdout}${stderr}`;
   }
 
   private async installAgents(): Promise<void> {
@@ -140,6 +123,19 @@ function serviceLines({ lab, haproxyFile }: StackSettings): readonly string[] {
     "property stonith-enabled=true",
     "rsc_defaults resource-stickiness=100",
   ];
+}
+
+/** Returns why the cluster of these nodes is not idle, or "" if it is. Asks `machine`. */
+export async function whyNotIdle(machine: Machine, names: readonly string[]): Promise<string> {
+  const { stdout: status } = await machine.run(["crm_mon", "-1", "--output-as=xml"]);
+  const offline = names.filter((name) => !isOnline(status, name));
+  if (offline.length > 0) return `not online: ${offline.join(", ")}`;
+  const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
+    status.replace(/<node [^>]*>/g, ""),
+  );
+  if (busy) return `a resource is pending, failed or stopped: ${busy[0]}`;
+  const { stdout, stderr } = await machine.run(["crmadmin", "--status", parseDc(status) ?? ""]);
+  return `${stdout}${stderr}`.includes("S_IDLE") ? "" : `the DC is busy: ${stdout}${stderr}`;
 }
 
 function parseDc(status: string): string | undefined {
