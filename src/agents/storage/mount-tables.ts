@@ -48,7 +48,8 @@ export async function listFstab(path = "/etc/fstab"): Promise<BootMount[]> {
 /** Returns the mount units that are enabled, or whose automount unit is, and those in `others`. */
 export async function listMountUnits(others: readonly string[]): Promise<BootMount[]> {
   if (!isSystemdRunning()) return [];
-  const filter = ["--type=mount,automount", "--state=enabled,enabled-runtime"];
+  // With --type in place of the patterns, systemd would look up the state of every unit file, which takes 20 times as long.
+  const filter = ["--state=enabled,enabled-runtime", "*.mount", "*.automount"];
   const listed = await runTool(["systemctl", "list-unit-files", "--no-legend", "--plain", ...filter]);
   // It exits with 1 if no unit matches.
   if (listed.rc !== 0 && (listed.timedOut || listed.stderr !== ""))
