@@ -45,7 +45,9 @@ async function askNodes(session: SessionServices, trial: DiskTrial): Promise<Dis
     try {
       return JSON.parse(await session.requestLive({ kind: "inspect-host", node, task: "inspect-disks", subject }));
     } catch (error) {
-      if (error instanceof CommandError) return { error: error.message };
+      // The message begins with the request, which says nothing to the user.
+      if (error instanceof CommandError)
+        return { error: error.message.replace(`${node}: inspect-disks ${subject}: `, "") };
       throw error;
     }
   };
