@@ -79,7 +79,8 @@ export class EmulatedNode extends VmNode {
     const host = machine.address.split(".")[3] ?? "";
     const qemu = qemuCommand(machine, host, settings).map(quote).join(" ");
     machine.init = {
-      script: `${PREPARE_SCRIPT}\n${qemu}`,
+      // Linux shares the CPU among sessions first. In one session, all guests together would get the share of one program.
+      script: `${PREPARE_SCRIPT}\nsetsid --wait ${qemu}`,
       env: { LAB_DISK: machine.disk, LAB_IMAGE: vmImage(settings.architecture), LAB_HOST: host },
     };
     machine.boot = () => this.openMonitor();
