@@ -88,7 +88,7 @@ export function unstoppedSetups(before: Configuration, after: Configuration, res
     const findings = describeLeftovers(results.filter(({ resource }) => resource === server.id));
     if (findings.length === 0) return [];
     const reason = [
-      `${server.agent.type} would not be protected`,
+      `the unit ${server.agent.type} would not be protected`,
       ...findings,
       "If two instances at once do no harm, and the service has no disk, add --may-run-twice (in a file, may-run-twice: true)",
     ].join(". ");
