@@ -7,6 +7,7 @@ import {
   standingFileChanges,
 } from "../../../core/change/standing-changes.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
+import { withCurrentDrbdBans } from "../../../core/cib/constraints/drbd-bans.js";
 import { withoutRemovedParameters } from "../../../core/cib/migrations/removed-parameters.js";
 import { describeOperatingState } from "../../../core/cib/operating-state.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
@@ -46,7 +47,8 @@ export async function rollback(call: Invocation): Promise<number> {
   const [version] = args;
   const change = version === undefined ? announceLastChange(session, history, state.revision) : undefined;
   const target = change?.before ?? findByVersion(version ?? "", history);
-  const configuration = withoutRemovedParameters(change ? revertChange(change, current) : target.configuration);
+  const restored = change ? revertChange(change, current) : withCurrentDrbdBans(target.configuration, current);
+  const configuration = withoutRemovedParameters(restored);
   for (const line of formatChanges(current, configuration)) session.info(line);
   if (change && !(await session.confirm("Do you want to undo this change"))) return reportDeclined(session);
   const exitCode = await validateAndStage(call, state, configuration, true);
