@@ -35,3 +35,14 @@ test("a service fails over although the node that only votes has no disk", AS_RO
   cluster.runFor(60_000);
   assert.equal(nodeOf(cluster, "db-mount"), holder === "lb2" ? "lb3" : "lb2");
 });
+
+test(
+  "a disk without fencing is refused even with --force, and nothing advises to run it twice",
+  AS_ROOT,
+  async (context) => {
+    const cluster = await openCluster(context, "property stonith-enabled=true");
+    const refusal = await cluster.crm(`${SET_UP} --force`, ExitCode.unsafe);
+    assert.match(refusal, /the disk needs fencing.*there is no fence device/);
+    assert.doesNotMatch(refusal, /may-run-twice|requires quorum/);
+  },
+);

@@ -92,7 +92,7 @@ export function parseSerial(lines: string): string {
 }
 
 /** Reads the signatures on a device. */
-export async function readContent(path: string): Promise<DeviceContent> {
+async function readContent(path: string): Promise<DeviceContent> {
   const content = parseContent(await runTool(["blkid", "--probe", "--output", "export", path]));
   if (content.kind !== "empty") return content;
   // blkid also finds nothing if every read fails, and the advice to format such a disk would destroy its data.

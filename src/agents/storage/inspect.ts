@@ -64,7 +64,7 @@ export async function readDirectory(directory: string, path: string, all: readon
 }
 
 /** Returns the Debian packages that the agent of a mount needs, and this node lacks. */
-export function listMissingPackages(agent: AgentName): string[] {
+function listMissingPackages(agent: AgentName): string[] {
   const exists = (program: string) => SEARCH_PATH.split(":").some((directory) => existsSync(`${directory}/${program}`));
   const programs = Object.entries(AGENT_PROGRAMS).flatMap(([program, name]) => (exists(program) ? [] : name));
   return [...(isInstalled(agent) ? [] : ["resource-agents"]), ...programs];

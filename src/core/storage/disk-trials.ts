@@ -28,7 +28,7 @@ export interface NewMount extends ConfiguredMount {
 }
 
 /** A mount of the configuration before the change. */
-export interface PresentMount extends ConfiguredMount {
+interface PresentMount extends ConfiguredMount {
   /** The nodes on which it is or may be mounted. */
   readonly activeOn: readonly NodeName[];
 }
