@@ -1,7 +1,7 @@
 /** Finds the new mounts of a change, and all that the configuration and the status say about them. */
 
 import type { AgentName, Configuration } from "../cib/configuration.js";
-import { findSetup, listSetups, type StoredSetup, setupContaining } from "../cib/setups/setups.js";
+import { findSetup, hasDisk, listSetups, type StoredSetup, setupContaining } from "../cib/setups/setups.js";
 import { isMountAgent } from "../cib/setups/storage.js";
 import { at } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
@@ -57,10 +57,6 @@ export interface DiskTrial {
   readonly mountUnits: readonly string[];
   /** Why the cluster would not fence a node before it mounts elsewhere. `isOfRequires`: a meta-attribute is the cause. */
   readonly unfenced: readonly { readonly node: NodeName; readonly cause: string; readonly isOfRequires: boolean }[];
-}
-
-export function hasDisk({ mounts, drbd }: StoredSetup): boolean {
-  return mounts.length > 0 || drbd !== undefined;
 }
 
 export function hasDisks(configuration: Configuration): boolean {

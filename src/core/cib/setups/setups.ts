@@ -96,6 +96,10 @@ export function setupContaining(configuration: Configuration, id: string): Store
   return listSetups(configuration).find(({ resources }) => resources.some((each) => each.id === id));
 }
 
+export function hasDisk({ mounts, drbd }: StoredSetup): boolean {
+  return mounts.length > 0 || drbd !== undefined;
+}
+
 export function preferenceId(name: string): string {
   return `${name}-prefer`;
 }

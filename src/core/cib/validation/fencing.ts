@@ -17,7 +17,8 @@ import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
 import { type Path, setPath } from "../path.js";
-import { setupContaining } from "../setups/setups.js";
+import { hasDisk, listSetups, setupContaining } from "../setups/setups.js";
+import { isDrbdAgent, isMountAgent } from "../setups/storage.js";
 import type { Issues } from "./issue.js";
 
 /** A value of `requires`, in lower case, and the place where it is written. */
@@ -113,6 +114,9 @@ export function alternativeToDevice(
   if (isAddressAgent(agent))
     return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${shellQuote(id)}`;
   const setup = setupContaining(configuration, id);
+  const isBelowDisk = listSetups(configuration).some((each) => hasDisk(each) && each.needs.includes(id));
+  if (isMountAgent(agent) || isDrbdAgent(agent) || isBelowDisk || (setup && hasDisk(setup)))
+    return "a disk must never be used on two nodes at once";
   const command =
     setup?.kind === "service" && setup.server?.id === id
       ? `crm setup service --name ${shellQuote(setup.name)} --may-run-twice (in a file, may-run-twice: true)`
