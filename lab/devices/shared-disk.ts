@@ -4,13 +4,15 @@
  * Loop devices are not namespaced. The device is therefore detached while this process holds it open, so the kernel
  * removes it when the lab exits, even after a crash.
  */
-import { closeSync, openSync, truncateSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, truncateSync, writeFileSync } from "node:fs";
 import { runOrFail } from "../common/command.js";
 
 export class SharedDisk {
   private constructor(
     /** The device path, which is the same on every machine. */
     readonly device: string,
+    /** Contains only a copy of the device file, for machines that have a /dev of their own. */
+    readonly directory: string,
     private readonly fd: number,
   ) {}
 
@@ -19,8 +21,10 @@ export class SharedDisk {
     writeFileSync(file, "");
     truncateSync(file, bytes);
     const device = (await runOrFail(["losetup", "--find", "--show", file])).trim();
-    const disk = new SharedDisk(device, openSync(device, "r"));
+    const disk = new SharedDisk(device, `${file}.dev`, openSync(device, "r"));
     await runOrFail(["losetup", "--detach", device]);
+    mkdirSync(disk.directory);
+    await runOrFail(["cp", "--archive", device, disk.directory]);
     return disk;
   }
 

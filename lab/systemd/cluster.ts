@@ -28,7 +28,7 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
     const shared = join(lab.settings.directory, "shared");
     mkdirSync(shared);
     copyFileSync(systemdHost().packageFile, join(shared, PACKAGE_NAME));
-    const paths: SharedPaths = { shared, power: lab.powerDirectory, disk: disk?.device };
+    const paths: SharedPaths = { shared, power: lab.powerDirectory, disk: disk?.directory };
     const nodes = Array.from({ length: size }, (_, index) => {
       return new SystemdNode(lab.addMachine(`lb${index + 1}`, "node"), paths);
     });

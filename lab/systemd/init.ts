@@ -21,7 +21,7 @@ export const SHARED_DISK = "/dev/disk/by-id/wwn-0x6001405d1c0a7e21";
 export interface SharedPaths {
   readonly shared: string;
   readonly power: string;
-  /** A loop device. */
+  /** The `directory` of a `SharedDisk`. */
   readonly disk?: string | undefined;
 }
 
@@ -43,11 +43,11 @@ mount --bind -o ro /sys sys
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
 if [ -n "$LAB_SHARED_DISK" ]; then
-  # A loop device has no serial number, so only the same device file shows that the nodes share it.
-  touch ".$LAB_SHARED_DISK"
-  mount --bind -o ro "$LAB_SHARED_DISK" ".$LAB_SHARED_DISK"
-  mkdir -p .${dirname(SHARED_DISK)}
-  ln -s "../../\${LAB_SHARED_DISK##*/}" .${SHARED_DISK}
+  # A loop device has no serial number, so only the same device file shows that the nodes share it. We bind its
+  # directory, because the agent Filesystem would take a bound file for a mount of the disk, and unmount it.
+  mkdir -p dev/lab .${dirname(SHARED_DISK)}
+  mount --bind -o ro,dev "$LAB_SHARED_DISK" dev/lab
+  ln -s "../../lab/$(ls dev/lab)" .${SHARED_DISK}
 fi
 mkdir dev/pts
 mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts dev/pts

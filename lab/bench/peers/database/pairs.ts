@@ -64,7 +64,7 @@ export async function startQuorate(lab: Lab): Promise<Pair> {
 export async function startPacemaker(lab: Lab): Promise<Pair> {
   const address = lab.nextAddress("floating");
   const disk = await addDisk(lab, "pacemaker");
-  const paths: SharedPaths = { shared: lab.settings.directory, power: lab.powerDirectory, disk: disk.device };
+  const paths: SharedPaths = { shared: lab.settings.directory, power: lab.powerDirectory, disk: disk.directory };
   const first = new SystemdNode(lab.addMachine("pm1", "node"), paths);
   const nodes = [first, new SystemdNode(lab.addMachine("pm2", "node"), paths)];
   const names = nodes.map(({ name }) => name);
