@@ -1,5 +1,5 @@
 /**
- * Finds the units that make up a service. docs/reference/systemd-units.md has the rules.
+ * Finds the units that make up a service. docs/how-to/service.md has the rules.
  *
  * A job covers only its own unit. `systemctl stop postgresql` returns while postgresql@17-main is still writing, and a
  * socket starts its stopped service again at the next connection.

@@ -93,7 +93,7 @@ export class ProblemWriter {
       const { problem, resource, statement, reason } = at(group, 0);
       const problems = group.map((each) => each.problem);
       const nodes = nodesOf(problems).sort();
-      // That statement names the nodes itself.
+      // The statement about an undelivered alert already names the nodes.
       const where = problem.kind === "undelivered" ? "" : ` on ${nodes.join(", ")}`;
       return { problem, problems, resource, nodes, text: `${statement}${where}${reason && `: ${reason}`}` };
     });

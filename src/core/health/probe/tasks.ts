@@ -40,7 +40,7 @@ export interface Listener {
 export interface Inspection {
   readonly service: ResourceId;
   readonly listeners: readonly Listener[];
-  /** Of any program, on the `ports` of the request. Absent if they are unknown. */
+  /** The UDP sockets on the requested `ports`, whichever program owns them. Absent if they are unknown. */
   readonly udpListeners?: readonly Omit<Listener, "isStalled">[] | undefined;
   readonly duplicates: readonly { readonly address: Name; readonly hardwareAddress: Name }[];
   /** The addresses in whose network the holder is not isolated. Empty without `testsNetwork`. */
