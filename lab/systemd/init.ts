@@ -48,6 +48,7 @@ if [ -n "$LAB_SHARED_DISK" ]; then
   mkdir -p dev/lab .${dirname(SHARED_DISK)}
   mount --bind -o ro,dev "$LAB_SHARED_DISK" dev/lab
   ln -s "../../lab/$(ls dev/lab)" .${SHARED_DISK}
+  cp -a dev/lab/* dev
 fi
 mkdir dev/pts
 mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts dev/pts
