@@ -130,3 +130,8 @@ read_mail() {
   eventually "grep '^Subject: .*$1' $LAB/shared/mailbox"
   cat "$LAB/shared/mailbox"
 }
+
+# Installs a stand-in for fence_ipmilan on each node, which uses the lab's power switch. The BMC of lbN is 198.18.0.10N.
+install_fence_agent() {
+  put /usr/sbin/fence_ipmilan 755 <lab/manual/fence_ipmilan
+}

@@ -1,4 +1,4 @@
 // Tags: nightly, timed
-import { testPages } from "./test-pages.js";
+import { POSTGRESQL_GUIDE, testPages } from "./test-pages.js";
 
-testPages((file) => file.startsWith("docs/how-to/"));
+testPages((file) => file.startsWith("docs/how-to/") && file !== POSTGRESQL_GUIDE);

@@ -7,6 +7,9 @@ import { listVariants } from "../../../lab/manual/variants.js";
 import { whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 import { whySystemdLabUnavailable } from "../../../lab/systemd/host.js";
 
+/** `test:full` runs this page, and the nightly suite the others. */
+export const POSTGRESQL_GUIDE = "docs/how-to/postgresql.md";
+
 export function testPages(isSelected: (file: string) => boolean): void {
   const pages = readTestedPages().filter(({ file }) => isSelected(file));
   assert.notEqual(pages.length, 0, "no page is selected");
