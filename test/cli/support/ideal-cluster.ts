@@ -36,6 +36,8 @@ export class IdealCluster {
   readonly brokenAgents = new Set<string>();
   /** Whether the health checks fail once they run. */
   checksFail = false;
+  /** Whether the cluster has yet to load its quorate.yaml, and so accepts only a file. */
+  awaitsFile = false;
   /** Returns how the result of a trial differs from a success. */
   answerTrial: (trial: RequestOf<"check-resource">) => TrialAnswer | undefined = () => undefined;
   /** If set, commands run on a terminal and without `--yes`. Returns the user's answer to a question. */
@@ -90,6 +92,8 @@ export class IdealCluster {
   }
 
   private respond(request: Request): Response {
+    if (this.awaitsFile && request.kind === "replace-configuration" && !request.applied)
+      return { kind: "refused", code: "failed", message: "quorate.yaml is not loaded" };
     if (request.validateOnly) return DONE;
     if (request.kind === "get-activity") return { kind: "activity", text: "", operations: [] };
     this.requests.push(request);

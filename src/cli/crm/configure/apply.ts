@@ -19,6 +19,7 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { hasEnabledDevice } from "../../../core/resources/fencing/plan.js";
 import { currentView } from "../../../core/resources/scheduler/current.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -130,6 +131,13 @@ function refuseDeletion(state: ClusterState, after: Configuration): void {
   if (deleted.length > 0)
     throw unsafe(
       `this file would delete a running service (${deleted.join(", ")}); nothing was changed, because of --no-delete`,
+    );
+  const unfenced = Object.keys(state.membership.nodes).filter(
+    (node) => hasEnabledDevice(state.revision.configuration, node) && !hasEnabledDevice(after, node),
+  );
+  if (unfenced.length > 0)
+    throw unsafe(
+      `this file would leave ${unfenced.join(", ")} without a fence device; nothing was changed, because of --no-delete`,
     );
 }
 

@@ -36,7 +36,10 @@ const SIMULATE: Command = {
 const FILE_OPTIONS = [
   { flags: "--as <path>", summary: "Treat FILE as a new version of the file that was applied from this path." },
   { flags: "--prune", summary: "Also delete what commands have added and no file declares." },
-  { flags: "--no-delete", summary: "Refuse to delete a running service, even with --yes." },
+  {
+    flags: "--no-delete",
+    summary: "Refuse to delete a running service or a node's last fence device, even with --yes.",
+  },
   { flags: "--reset-state", summary: "End the standby, maintenance, stops, bans and drains that FILE does not name." },
   { flags: "--detailed-exit-code", summary: "Exit with 2 instead of 0 if there are changes." },
 ];

@@ -3,6 +3,7 @@
 import { withConfiguration } from "../../../core/change/change.js";
 import { predictImpact } from "../../../core/change/predict.js";
 import { planTrials } from "../../../core/change/trials.js";
+import { recordFile } from "../../../core/cib/applied-file/record.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
@@ -66,7 +67,7 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 export async function plan(call: Invocation): Promise<number> {
   const { args, options, session } = call;
   const [file] = args;
-  const { state, isLive, before, after, secrets, arbitration } = await readPlan(call, file);
+  const { state, isLive, before, after, secrets, applied, arbitration } = await readPlan(call, file);
   requireBase(state, options.base, file ?? "");
   if (state.status.imported) requireLoadable(after, state);
   const hasChanges = secrets !== undefined || arbitration.length > 0 || listChanges(before, after).length > 0;
@@ -84,7 +85,11 @@ export async function plan(call: Invocation): Promise<number> {
     return ExitCode.ok;
   }
   if (isLive)
-    await preview(session, { changes: stepsTo(state, after, secrets), explained: [], confirmation: undefined });
+    await preview(session, {
+      changes: stepsTo(state, after, { secrets, applied }),
+      explained: [],
+      confirmation: undefined,
+    });
   else session.print(describeSimulation(session, state, before, after));
   const alias = options.as === undefined ? [] : ["--as", String(options.as)];
   const flags = ["--base", version, ...alias];
@@ -113,6 +118,7 @@ async function readPlan(call: Invocation, file: string | undefined) {
       before,
       after: state.revision.configuration,
       secrets: session.pendingChanges.secrets,
+      applied: undefined,
       arbitration: [],
     };
   }
@@ -120,7 +126,8 @@ async function readPlan(call: Invocation, file: string | undefined) {
   const { state, isLive, configuration, secrets } = parsed;
   describeOwnership(call, state, parsed);
   const arbitration = isLive ? planArbitration(state, parsed.declared) : [];
-  return { state, isLive, before: state.revision.configuration, after: configuration, secrets, arbitration };
+  const applied = recordFile(state.revision, parsed.identity, parsed.declared, Date.now());
+  return { state, isLive, before: state.revision.configuration, after: configuration, secrets, applied, arbitration };
 }
 
 /**

@@ -26,7 +26,7 @@ import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
 import { differingObjects } from "../../../core/cib/objects.js";
-import { formatVersion, type Revision, type SecretValues } from "../../../core/cib/revisions/revision.js";
+import { formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { RETRY_PAUSE_MS } from "../../../core/client/retry.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -86,12 +86,18 @@ export async function findBase(
   return unlessThrown(() => endsMaintenance(before, after, Date.now())) ? before : undefined;
 }
 
-/** Returns the requests that lead to `configuration`, for a prediction. */
+/**
+ * Returns the requests that lead to `configuration`, for a prediction. A cluster that has yet to load its quorate.yaml accepts
+ * only those with `applied`.
+ */
 export function stepsTo(
   { revision }: ClusterState,
   configuration: Configuration,
-  secrets?: SecretValues,
-  restores?: Replacement["restores"],
+  {
+    secrets,
+    restores,
+    applied,
+  }: { readonly [Key in "secrets" | "restores" | "applied"]?: Replacement[Key] | undefined } = {},
 ): Replacement[] {
   const checks = checksToStartFirst(revision.configuration, configuration);
   const steps = checks.length > 0 ? [withResources(revision.configuration, checks), configuration] : [configuration];
@@ -101,6 +107,7 @@ export function stepsTo(
     comment: "",
     ...(secrets && { secrets }),
     ...(restores && { restores }),
+    ...(applied && { applied }),
   }));
 }
 
@@ -114,8 +121,7 @@ function withResources(configuration: Configuration, added: readonly Resource[])
  */
 export async function makeChange(session: SessionServices, candidate: Candidate): Promise<string> {
   const { before, request, confirmation } = candidate;
-  const steps =
-    request.kind === "edit" ? [request] : stepsTo(before, request.configuration, request.secrets, request.restores);
+  const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration, request);
   const send = await session.approveSteps(steps, [], confirmation);
   const { interruption } = session;
   return interruption.ignoringHangup(() => interruption.catching(() => commitAndWatch(session, send, candidate)));
