@@ -21,6 +21,7 @@
 #                               lists, and has downloaded the packages that a load balancer needs
 #   debian-image.sh minimal-13  the same for Debian 13
 #   debian-image.sh ansible     minimal, plus systemd, HAProxy, sshd and Python. Debian 12's Ansible cannot manage Debian 13
+#   debian-image.sh ansible-storage  the same as ansible, plus Debian's resource agents
 #   debian-image.sh bare        Debian 12 with only git and what Node.js needs, for minimal-root.sh
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
@@ -103,6 +104,11 @@ case "$*" in
     suite=${base##*/}
     packages=dbus,haproxy,ifupdown,iputils-ping,openssh-server,python3,python3-apt,systemd,systemd-sysv
     ;;
+  ansible-storage)
+    base=$("$0" ansible)
+    suite=${base##*/}
+    packages=e2fsprogs,kmod,psmisc,resource-agents
+    ;;
   arm64)
     suite=trixie
     packages='base-files,base-passwd,bash,coreutils,dash,diffutils,dpkg,findutils,grep,iproute2,klibc-utils,kmod,libc-bin'
@@ -117,7 +123,7 @@ case "$*" in
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|services|storage|storage-pacemaker|certbot|host-tools|idle|mail|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|storage|storage-pacemaker|certbot|host-tools|idle|mail|ansible|ansible-storage|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac

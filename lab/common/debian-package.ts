@@ -33,6 +33,7 @@ export type DebianImage =
   | "idle"
   | "mail"
   | "ansible"
+  | "ansible-storage"
   | "container"
   | "minimal"
   | "minimal-12"

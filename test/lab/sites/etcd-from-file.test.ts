@@ -52,7 +52,7 @@ await inLab(import.meta.url, () => {
     write({ shop: { lease: "5s", preferred: "east" } });
     for (const node of nodes) await node.runOrFail(programArgv("crm", "cluster", "start"));
     await shows("cluster etcd show", /State: +connected/);
-    await shows("site ticket show shop", /granted/);
+    await shows("site ticket show shop", /shop is granted/);
     await shows("cluster quorum", /3 of 3 votes \(1 from the witness\)/);
 
     write({ shop: { lease: "5s", preferred: "east" }, mail: null });

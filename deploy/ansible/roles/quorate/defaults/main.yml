@@ -8,11 +8,16 @@ quorate_cluster: web
 # The inventory group that contains the nodes.
 quorate_group: cluster
 
-# The keys `setup` and `configuration` of quorate.yaml. If both are empty, the role leaves the resources alone.
+# The keys `setup`, `fence` and `configuration` of quorate.yaml. If all are empty, the role leaves the resources alone.
 quorate_setup: []
+quorate_fence: []
 quorate_configuration: {}
 
-# Whether the play may delete a running service. Pass it for one run, with -e quorate_allow_deletion=true.
+# The files that `password-file` and `token-file` name, such as { /etc/quorate/bmc.password: "{{ vault_bmc_password }}" }.
+quorate_secret_files: {}
+
+# Whether the play may delete a running service or a node's last fence device.
+# Pass it for one run, with -e quorate_allow_deletion=true.
 quorate_allow_deletion: false
 
 # Further quorate.yaml settings, such as { quorum: { witness: 192.0.2.13 } }.

@@ -16,6 +16,9 @@
   failed_when: false
   no_log: true
 
+- name: Write the passwords and tokens
+  ansible.builtin.import_tasks: secrets.yml
+
 - name: Write the configuration
   ansible.builtin.template:
     src: quorate.yaml.j2
@@ -33,9 +36,16 @@
     quorate_old: "{{ quorate_previous.content | default('') | b64decode | from_yaml | default({}, true) | dict2items }}"
     quorate_new: "{{ quorate_text | from_yaml | dict2items }}"
     quorate_changed_keys: >-
-      {{ quorate_old | symmetric_difference(quorate_new) | map(attribute='key') | difference(['setup', 'configuration']) }}
+      {{ quorate_old | symmetric_difference(quorate_new) | map(attribute='key') | difference(quorate_applied_keys) }}
   ansible.builtin.include_tasks: settings.yml
   when: quorate_file is changed or quorate_new_key | default({}) is changed
+
+- name: Report resources that stay
+  ansible.builtin.debug:
+    msg: The cluster keeps its resources. To delete them, run the play once with -e quorate_allow_deletion=true.
+  vars:
+    quorate_old: "{{ quorate_previous.content | default('') | b64decode | from_yaml | default({}, true) }}"
+  when: not quorate_has_resources and quorate_applied_keys | map('extract', quorate_old) | select('defined') | select | list | length > 0
 
 - name: Look for a pending restart
   ansible.builtin.stat:

@@ -8,6 +8,11 @@
   ansible.builtin.set_fact:
     quorate_can_apply: "{{ quorate_has_quorum and (quorate_is_configured or quorate_offline_nodes | length == 0) }}"
 
+# The change reads these files, so they cannot wait for the next play.
+- name: Write the passwords and tokens
+  ansible.builtin.import_tasks: secrets.yml
+  when: quorate_can_apply
+
 - name: Change the resources through one node
   run_once: true
   vars:
@@ -38,6 +43,6 @@
       ansible.builtin.debug:
         msg: "{{ quorate_apply.stdout_lines + quorate_apply.stderr_lines + (quorate_hint if '--no-delete' in quorate_apply.stderr else []) }}"
       vars:
-        quorate_hint: ["To delete the service, run the play once with -e quorate_allow_deletion=true."]
+        quorate_hint: ["If you mean that, run the play once with -e quorate_allow_deletion=true."]
       when: quorate_apply is not skipped and quorate_apply.rc != 0
       failed_when: quorate_apply.rc != 2
