@@ -61,7 +61,6 @@ function defineTests(): void {
     const vars = { quorate_package: systemdHost().packageFile, ...accepted, ...changes };
     const machines = cluster.nodes.map(({ machine }) => machine);
     const result = await runPlaybook(controller, machines, vars, ["--diff", ...flags]);
-    console.log(`=====PLAY ${JSON.stringify(changes)}\n${result.output}`); // DEBUG
     assertSecretHidden("the output of Ansible", result.output, PASSWORD);
     return result;
   }

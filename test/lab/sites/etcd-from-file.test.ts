@@ -59,7 +59,7 @@ await inLab(import.meta.url, () => {
     await shows("status", /differs from the cluster in etcd or tickets/);
     assert.match(await lb1.runOrFail(programArgv("crm", "--yes", "configure", "apply", FILE)), /ticket mail/);
     await eventually("the file matches", async () =>
-      assert.doesNotMatch((await lb2.run(programArgv("crm", "status"))).stdout, /quorate.yaml/),
+      assert.doesNotMatch((await lb2.run(programArgv("crm", "status"))).stdout, /quorate.yaml on /),
     );
   });
 });

@@ -17,5 +17,8 @@ test("--no-delete keeps the last fence device of a node", async (context) => {
   const apply = (text: string, flags: string, code?: number) =>
     cluster.crm(`configure apply ${cluster.writeFile(text)} --as a.yaml ${flags}`, code);
   await apply("resources: { power: { agent: stonith:fence_x, params: { pcmk_host_list: lb2 } } }", "--force");
-  assert.match(await apply("setup: []", "--no-delete", ExitCode.unsafe), /would leave lb2 without a fence device/);
+  assert.match(
+    await apply("setup: []", "--prune --no-delete", ExitCode.unsafe),
+    /would leave lb2 without a fence device/,
+  );
 });
