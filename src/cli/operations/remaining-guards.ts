@@ -5,8 +5,9 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { exclusivePrimitives } from "../../core/cib/separate-primitives.js";
 import type { NodeName } from "../../core/model/names.js";
 
-/** src/daemon/executor/guard-files.ts writes these files. */
-const GUARD_FILES = "/etc/systemd/system/*.d/zz-quorate-guard.conf";
+/** src/daemon/executor/guard-files.ts writes these files. A running daemon would restore them. */
+const REMOVE_GUARDS =
+  "systemctl disable --now quorated; rm -f /etc/systemd/system/*.d/zz-quorate-guard.conf; systemctl daemon-reload";
 
 export interface GuardedUnits {
   readonly current: readonly string[];
@@ -33,7 +34,7 @@ export function describeRemainingGuards(nodes: readonly NodeName[], { current, f
   return [
     `start guards stay on ${machines}, where systemd refuses these units and their parts: ${refused.join("; also ")}`,
     "before you free them, make sure that they cannot use the cluster's disks and addresses",
-    `to free them, remove the package there, or run there: systemctl disable --now quorated; rm -f ${GUARD_FILES}; systemctl daemon-reload`,
+    `to free them, remove the package there, or run there: ${REMOVE_GUARDS}`,
   ];
 }
 
