@@ -35,7 +35,7 @@ export interface DrbdState {
   readonly peers: readonly DrbdPeer[];
 }
 
-export interface DrbdPeer {
+interface DrbdPeer {
   /** DRBD's word for the connection, such as `Connected`. */
   readonly connection: string;
   readonly disks: readonly string[];

@@ -27,7 +27,7 @@ import { newestRevision } from "../context/queries.js";
 import type { NodeState, ReadinessTest } from "./state.js";
 import { activeResources, dependenciesOf } from "./verdict.js";
 
-export function specOf({ readiness }: NodeState, resource: ResourceId): OperationSpec | undefined {
+function specOf({ readiness }: NodeState, resource: ResourceId): OperationSpec | undefined {
   return getOwn(readiness.plan?.targets, resource)?.spec;
 }
 
