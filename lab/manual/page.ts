@@ -56,6 +56,12 @@ export function readTestedPages(): Page[] {
 export function parsePage(file: string, markdown: string): Page | undefined {
   const [, lab, image, pair] = PAGE_MARKER.exec(markdown) ?? [];
   if (lab !== "plain" && lab !== "systemd") return undefined;
+  const steps = parseSteps(file, markdown, lab === "plain" ? "lab" : "lb1");
+  return { file, lab, ...(image && { image }), alsoAsPair: pair !== undefined, steps };
+}
+
+/** Returns the steps of a page or of a part of it. Throws LabError for a malformed block. */
+export function parseSteps(file: string, markdown: string, defaultMachine: string): Step[] {
   const steps: Step[] = [];
   for (const { type, info, content, map } of new MarkdownIt({ html: true }).parse(markdown, {})) {
     const location = `${file}:${(map?.[0] ?? 0) + 1}`;
@@ -68,7 +74,7 @@ export function parsePage(file: string, markdown: string): Page | undefined {
     if (attributes.has("untested")) continue;
     const previous = steps.at(-1);
     if (language === "sh" || attributes.has("file") || attributes.has("keys")) {
-      steps.push(createStep(location, content, attributes, lab === "plain" ? "lab" : "lb1"));
+      steps.push(createStep(location, content, attributes, defaultMachine));
     } else if (language === "text" && previous?.action.kind === "run") {
       if (content.trim() === "") throw new LabError(`${location}: this sample is empty; paste the real output`);
       previous.samples.push({ text: content, anyNode: attributes.has("any-node") });
@@ -76,7 +82,7 @@ export function parsePage(file: string, markdown: string): Page | undefined {
       throw new LabError(`${location}: this block is no command, output or file; add file=PATH, or untested`);
     }
   }
-  return { file, lab, ...(image && { image }), alsoAsPair: pair !== undefined, steps };
+  return steps;
 }
 
 function parseAttributes(location: string, words: readonly string[]): Attributes {

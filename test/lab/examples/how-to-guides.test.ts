@@ -43,6 +43,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "install.md": "apt-install.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
+  "nfs.md": "test/vm/nfs.test.ts",
   "nodes.md": "the last step of this test",
   "two-sites.md": "two-sites.test.ts",
   "work-offline.md": "needs no cluster",
