@@ -1,7 +1,7 @@
 /** Applies the keys `etcd` and `tickets` of quorate.yaml, which are part of the membership configuration. */
 import { randomUUID } from "node:crypto";
 import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
-import { arbitrationEdits } from "../../../core/cluster/etcd/declaration.js";
+import { arbitrationEdits } from "../../../core/cluster/quorum/arbitration-edits.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../core/cluster/quorum/membership-edits.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

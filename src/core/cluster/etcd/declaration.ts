@@ -1,9 +1,6 @@
-/** The connection to etcd and the automatic tickets, as `crm cluster etcd set`, `crm site ticket add` and quorate.yaml state them. */
-import type { DeclaredArbitration, EtcdConnection } from "../../cib/applied-file/declarations.js";
-import { DEFAULT_ETCD_PREFIX, type MembershipConfig } from "../../cib/membership/membership-config.js";
-import { deepEqual } from "../../model/deep-equal.js";
-import { getOwn, pick } from "../../model/records.js";
-import type { MembershipEdit } from "../quorum/membership-edits.js";
+/** The connection to etcd, as `crm cluster etcd set` and quorate.yaml state it. */
+import type { EtcdConnection } from "../../cib/applied-file/declarations.js";
+import { DEFAULT_ETCD_PREFIX } from "../../cib/membership/membership-config.js";
 
 /** The stored field of each option that has one value. An option has the same name in the command and in the file. */
 export const ETCD_FIELDS = {
@@ -28,21 +25,4 @@ export function etcdConnection(
     prefix: DEFAULT_ETCD_PREFIX,
     ...Object.fromEntries(fields.filter(([, value]) => value)),
   };
-}
-
-/**
- * Returns the edits that give the cluster what a file declares. They remove nothing, because the loss of a ticket stops
- * its services. `newClusterId` applies if the cluster does not use etcd yet.
- */
-export function arbitrationEdits(
-  membership: MembershipConfig,
-  { etcd, tickets }: DeclaredArbitration,
-  newClusterId: string,
-): MembershipEdit[] {
-  const identity = membership.etcd ? pick(membership.etcd, "clusterId", "replacesOwner") : { clusterId: newClusterId };
-  const connection = { ...etcd, ...identity };
-  const edits: MembershipEdit[] = deepEqual(connection, membership.etcd) ? [] : [{ kind: "etcd", options: connection }];
-  for (const [ticket, options] of Object.entries(tickets))
-    if (!deepEqual(options, getOwn(membership.tickets ?? {}, ticket))) edits.push({ kind: "ticket", ticket, options });
-  return edits;
 }

@@ -32,7 +32,7 @@ import type { Name, NodeName } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import { getOwn, memoize } from "../../model/records.js";
 import { shellLine, shellQuote } from "../../model/shell.js";
-import { arbitrationEdits } from "../etcd/declaration.js";
+import { arbitrationEdits } from "../quorum/arbitration-edits.js";
 
 /** The parts of quorate.yaml that describe the whole cluster. */
 interface ClusterFile {

@@ -11,7 +11,7 @@
 
 import { NODE_FILE, updateRecord } from "../../cib/applied-file/record.js";
 import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
-import { arbitrationEdits } from "../../cluster/etcd/declaration.js";
+import { arbitrationEdits } from "../../cluster/quorum/arbitration-edits.js";
 import { applyMembershipEdits, type MembershipEditResult } from "../../cluster/quorum/membership-edits.js";
 import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
