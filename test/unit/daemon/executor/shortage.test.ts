@@ -57,6 +57,22 @@ function setUp(context: TestContext, callbacks: Partial<ExecutorCallbacks> = {})
 
 before(() => limitDescriptors(process.pid, LIMIT));
 
+// This test comes first, because a descriptor that an earlier one closed late would end the shortage.
+test("the watch on the key file reports the shortage, and not the file", async (context) => {
+  const path = join(temporaryDirectory(context), "key");
+  const key = Buffer.alloc(32, 1);
+  writeFileSync(path, key.toString("hex"), { mode: 0o600 });
+  const reports = new Inbox<string>();
+  const file = new KeyFile(path, key, logLines().logger);
+  context.after(() => file.close());
+  const expire = holdTimeout(context, 5000);
+  file.watch(({ kind }) => reports.put(kind), reports.put);
+  await withoutDescriptors(async () => {
+    await expire();
+    assert.equal(await reports.take(), "descriptors");
+  });
+});
+
 test("no operation begins without descriptors, and the resource stays watched", async (context) => {
   const unwatched: string[] = [];
   const { executor, operate } = setUp(context, { addressesChanged: async (id) => void unwatched.push(id) });
@@ -122,19 +138,4 @@ test("a passing check keeps its result while it cannot be made", async (context)
     for (let attempt = 0; attempt < 3; attempt++) assert.equal(await shortages.take(), "descriptors");
   });
   assert.deepEqual([...new Set(seen)], ["passing"]);
-});
-
-test("the watch on the key file reports the shortage, and not the file", async (context) => {
-  const path = join(temporaryDirectory(context), "key");
-  const key = Buffer.alloc(32, 1);
-  writeFileSync(path, key.toString("hex"), { mode: 0o600 });
-  const reports = new Inbox<string>();
-  const file = new KeyFile(path, key, logLines().logger);
-  context.after(() => file.close());
-  const expire = holdTimeout(context, 5000);
-  file.watch(({ kind }) => reports.put(kind), reports.put);
-  await withoutDescriptors(async () => {
-    await expire();
-    assert.equal(await reports.take(), "descriptors");
-  });
 });
