@@ -225,8 +225,9 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
     });
 }
 
-/** Returns a trial of the unit for each online node that may run it, whether or not the unit is new. */
+/** Returns a trial for each online node that may run the unit, even if it is not new. A unit that may run twice has none. */
 export function planUnitTrials(state: ClusterState, resource: ResourceId, now: number): Trial[] {
+  if (!isExclusive(state.revision.configuration, resource)) return [];
   const view = currentView(inputWithSecrets(state, now));
   return view.nodes.flatMap(({ name: node, online }): Trial[] => {
     const spec = online ? getOwn(eventualPlan(view, node).targets, resource)?.spec : undefined;

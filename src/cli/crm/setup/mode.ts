@@ -78,8 +78,10 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan, unitTria
     ...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`)),
     `systemd will refuse to start ${unit} on a node where the cluster does not run it.`,
   ];
-  if (mode.name !== "leases" || protections.some(({ kind }) => kind === "nothing"))
-    return { ...mode, explanation: [...mode.explanation, ...lines] };
+  // The mode of the address would say that no fence device is needed.
+  if (mode.name === "leases" && protections.some(({ kind }) => kind === "nothing"))
+    return { name: "fencing", explanation: [`${unit} needs fencing, which not every node has.`, ...lines], advice: [] };
+  if (mode.name !== "leases") return { ...mode, explanation: [...mode.explanation, ...lines] };
   const pauseRisk = describePauseRisk(sortedKeys(state.membership.nodes), scopeOf(state, configuration));
   const explanation = [`A lost node is fenced before another one starts ${unit}.`, ...lines];
   return {

@@ -99,7 +99,8 @@ function withoutPorts({ addresses }: StandbyPlan): AspectResult {
 
 /** Returns why the standby does not show what it would serve, or undefined if it does. */
 function obstacleForServers({ seen, plan, standby }: Pair): AspectResult | undefined {
-  const [moving] = plan.movingParts;
+  const isServer = (id: string) => plan.servers.some(({ resource }) => resource === id);
+  const moving = plan.movingParts.find(isServer) ?? plan.movingParts[0];
   if (moving) return { kind: "untestable", reason: publicText`${moving} starts only when it moves` };
   const stopped = plan.replicas.find((id) => !runsOn(seen, standby, id));
   return stopped ? { kind: "unobserved", reason: publicText`${stopped} does not run on ${standby}` } : undefined;
