@@ -46,3 +46,10 @@ test(
     assert.doesNotMatch(refusal, /may-run-twice|requires quorum/);
   },
 );
+
+test("the undo of a new service returns only after its disk is unmounted", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, FENCED);
+  for (const step of ["op-fail db-unit start rc=1", "op-slow db-mount stop takes=20s"]) cluster.step(step);
+  assert.match(await cluster.crm(SET_UP, ExitCode.undone), /the change was undone/);
+  assert.doesNotMatch(await cluster.crm("status"), /db-mount/);
+});

@@ -1,8 +1,10 @@
 /** Asks the DC what the cluster is working on. See "Waiting" in docs/internals/changes.md. */
 
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
+import { allResources } from "../../core/cib/configuration.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { activityInJournal } from "../../core/client/journal-activity.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { Activity, PlannedOperation } from "../../core/protocol/activity.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { isAvailabilityMode } from "../../core/resources/fencing/availability-mode.js";
@@ -53,7 +55,7 @@ export function describeActivityExceptDrains(state: PolledState): string | undef
 }
 
 /** Returns the operations without the stops on nodes that drain connections, which can last as long as the drain. */
-export function withoutDrainingStops(state: ClusterState, operations: readonly PlannedOperation[]): PlannedOperation[] {
+function withoutDrainingStops(state: ClusterState, operations: readonly PlannedOperation[]): PlannedOperation[] {
   const draining = awaitedDrains(state).map(({ node }) => node);
   return operations.filter(
     ({ operation, node }) => !["stop", "cancel"].includes(operation) || !draining.includes(node),
@@ -65,4 +67,22 @@ export function awaitsUnit({ status }: ClusterState): boolean {
   return Object.values(status.nodes)
     .flatMap(({ state, operations }) => (state === "member" ? Object.values(operations) : []))
     .some(({ outcome, agent }) => outcome === "pending" && mayBeUnit(agent));
+}
+
+/**
+ * Returns the cluster's activity while it concerns these resources, or else undefined. Also counts what a verdict ignores:
+ * first monitors, which report the backends, and stops, even of deleted resources. `drains` says whether the stops on a
+ * node that drains connections count.
+ */
+export function describeOwnActivity(
+  state: PolledState,
+  ids: readonly ResourceId[],
+  drains: "await" | "ignore",
+): string | undefined {
+  const { text, operations } = state.work;
+  if (!operations) return text || undefined;
+  const awaited = drains === "await" ? operations : withoutDrainingStops(state, operations);
+  const configured = new Set(allResources(state.revision.configuration).map(({ id }) => id));
+  const subjects = awaited.map(({ resource }) => primitiveId(resource));
+  return subjects.some((id) => ids.includes(id) || !configured.has(id)) ? text : undefined;
 }

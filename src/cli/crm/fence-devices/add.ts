@@ -28,6 +28,7 @@ import { findTopologyLevels } from "../../../core/resources/fencing/topology.js"
 import { problemText } from "../../../formats/common/problem.js";
 import { ChangeStands, CommandError, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeOwnActivity } from "../../operations/activity.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges } from "../../operations/changes/plan-text.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
@@ -37,7 +38,6 @@ import { describeNewTokens } from "../../operations/provider-tokens.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { stateForPlanning } from "../setup/hosts.js";
-import { describeOwnActivity } from "../setup/review.js";
 import { readDeclaration } from "./arguments.js";
 import { readPassword } from "./password.js";
 

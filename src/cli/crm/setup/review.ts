@@ -3,16 +3,15 @@
 import { subjectsOf } from "../../../core/change/consequence.js";
 import { firstVerdict, judgeEachService } from "../../../core/change/verdict.js";
 import { includesAny, planResult, type Watch } from "../../../core/change/watch.js";
-import { allResources } from "../../../core/cib/configuration.js";
 import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { ServiceAssessment } from "../../../core/health/forecast/assessment.js";
 import { isAbsence } from "../../../core/health/forecast/faults.js";
-import { primitiveId, type ResourceId } from "../../../core/model/names.js";
+import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/resources/scheduler/current.js";
 import { describeSuspension, unmonitoredNodes } from "../../../core/resources/scheduler/suspension.js";
-import { describeActivity, type PolledState, withoutDrainingStops } from "../../operations/activity.js";
+import { describeActivity, describeOwnActivity, type PolledState } from "../../operations/activity.js";
 import { waitUntilDelivered } from "../../operations/changes/switches.js";
 import { readState } from "../../operations/changes/wait.js";
 import { requireServed } from "../../operations/changes/watch.js";
@@ -93,22 +92,4 @@ function describeOwnWork(watch: Watch, state: PolledState, ids: readonly Resourc
   const verdict = firstVerdict(judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now()), ["pending"]);
   if (verdict.kind === "pending") return verdict.reason;
   return describeOwnActivity(state, ids, "ignore") ?? describeTimingChange(state);
-}
-
-/**
- * Returns the cluster's activity while it concerns these resources, or else undefined. Also counts what a verdict ignores:
- * first monitors, which report the backends, and stops, even of deleted resources. `drains` says whether the stops on a
- * node that drains connections count.
- */
-export function describeOwnActivity(
-  state: PolledState,
-  ids: readonly ResourceId[],
-  drains: "await" | "ignore",
-): string | undefined {
-  const { text, operations } = state.work;
-  if (!operations) return text || undefined;
-  const awaited = drains === "await" ? operations : withoutDrainingStops(state, operations);
-  const configured = new Set(allResources(state.revision.configuration).map(({ id }) => id));
-  const subjects = awaited.map(({ resource }) => primitiveId(resource));
-  return subjects.some((id) => ids.includes(id) || !configured.has(id)) ? text : undefined;
 }

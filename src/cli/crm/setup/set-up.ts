@@ -17,6 +17,7 @@ import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../..
 import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeOwnActivity } from "../../operations/activity.js";
 import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges } from "../../operations/changes/plan-text.js";
 import { requireCarriedOut } from "../../operations/changes/result.js";
@@ -31,7 +32,7 @@ import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeProvider, describeSetupMode, tryUnit } from "./mode.js";
 import { readOptions } from "./options.js";
 import { reportResult } from "./result.js";
-import { describeOwnActivity, reviewSetups } from "./review.js";
+import { reviewSetups } from "./review.js";
 import { Steps, section } from "./steps.js";
 import { readSetupToken } from "./token.js";
 

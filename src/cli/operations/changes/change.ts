@@ -45,6 +45,7 @@ import { currentView } from "../../../core/resources/scheduler/current.js";
 import { runScheduler } from "../../../core/resources/scheduler/pipeline.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeOwnActivity } from "../activity.js";
 import { type Confirmation, describeRevision } from "../pending-changes.js";
 import type { SessionServices } from "../session-services.js";
 import { readState, waitFor } from "./wait.js";
@@ -259,11 +260,19 @@ class WatchedCommit {
           `${outage}\nthe change stands, because it cannot be undone: ${message}\n${advice}`,
         );
       });
-    const problem = await this.recover(watch).catch((error: unknown) => asCommandError(error).message);
+    const problem = await this.recover(watch)
+      .then((cause) => cause ?? this.awaitRemovals())
+      .catch((error: unknown) => asCommandError(error).message);
     this.session.noteUndone();
     const remark = problem === undefined ? "" : `\nthe services are not back yet (${problem}): check \`crm status\``;
     const lines = [`${outage}; the change was undone${remark}`, ...(await this.describeWaysBack(watch)), HOW_TO_INSIST];
     throw new CommandError(ExitCode.undone, lines.join("\n"));
+  }
+
+  /** Waits until the resources that the undo has deleted have stopped. The user's next step may be to mount their disk. */
+  private async awaitRemovals(): Promise<undefined> {
+    await waitFor(this.session, (state) => describeOwnActivity(state, [], "ignore"));
+    return undefined;
   }
 
   /** An address that the change has moved stays on its new node after the undo, unless it prefers the old one. */
