@@ -1,3 +1,4 @@
+// Tags: full
 /** The way back from a change: `crm configure rollback`, the suspect of `crm why`, and a standby on a full disk. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

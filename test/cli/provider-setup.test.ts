@@ -1,3 +1,4 @@
+// Tags: full
 /** Set-ups whose address a provider moves: the token, the trial of the driver, and who may name one. */
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
