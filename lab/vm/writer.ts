@@ -4,12 +4,11 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { monotonicMs } from "../common/monotonic.js";
 
 export const WRITER_COMMAND = "/usr/local/sbin/lab-writer";
-export const WRITER_LOG = "/srv/data/log";
 const PORT = 7002;
 
 export interface Write {
   readonly node: NodeName;
-  /** The line in `WRITER_LOG`. */
+  /** The line in the writer's file. */
   readonly record: string;
   /** The monotonic time at which the report arrived. */
   readonly at: number;
