@@ -53,3 +53,14 @@ test("the undo of a new service returns only after its disk is unmounted", AS_RO
   assert.match(await cluster.crm(SET_UP, ExitCode.undone), /the change was undone/);
   assert.doesNotMatch(await cluster.crm("status"), /db-mount/);
 });
+
+test("a running service keeps its disk and its fencing, unless the change is forced", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, FENCED);
+  await cluster.crm(SET_UP);
+  const unmount = "setup service --name db --unset mount";
+  assert.match(await cluster.crm(unmount, ExitCode.unsafe), /would lose the data of db-mount.*resource stop db/);
+  const unfence = await cluster.crm("configure property stonith-enabled=false", ExitCode.unsafe);
+  assert.match(unfence, /db-mount.* will no longer be protected/);
+  await cluster.crm("resource stop db --wait");
+  assert.doesNotMatch(await cluster.crm(`${unmount} --dry-run`), /would lose the data/);
+});

@@ -7,7 +7,7 @@
 
 import { findCheck } from "../cib/health/checks.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
-import { type Forecast, forecast, type TrialFailure } from "../health/forecast/forecast.js";
+import { activeNodes, type Forecast, forecast, type TrialFailure } from "../health/forecast/forecast.js";
 import { at } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
@@ -15,12 +15,14 @@ import { mapValues } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../resources/scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../resources/scheduler/current.js";
+import { allowsFailover } from "../resources/scheduler/protection.js";
 import { rootId, type Settings } from "../resources/scheduler/resolve/settings.js";
 import { isHelper } from "../resources/scheduler/services.js";
 import { repairableFailures, resumedFailures } from "../resources/scheduler/suspended-failures.js";
 import { applyChange, type Change } from "./change.js";
 import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
+import { disksRemovedInUse, isDiskOfSetup } from "./disk-removal.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
 import { asksForInterruption, asksForMove, markUnaskedOutages } from "./intent.js";
@@ -100,6 +102,7 @@ export function predictImpact(
     ...(changes.some(({ kind }) => kind === "stop-nodes") ? blockedStops(future).map(rate) : []),
     ...failedChecks,
     ...(changes.some(isEmergency) ? [] : movesAwaitingFencing(settings, services, anyway)),
+    ...disksRemovedInUse(current.input.configuration, input.configuration, (id) => activeNodes(current, id).length > 0),
     ...failedDrivers(failures),
     ...limitedDrains(current.settings, next.settings),
     ...failingChecks(state, current, future, unhealthy),
@@ -200,6 +203,13 @@ function severityOf(
       return "dangerous";
     case "no-access":
       return changes.some(isEmergency) ? "harmful" : "dangerous";
+    case "unprotected": {
+      // Without a failover, the disk is still never mounted twice.
+      const mayMountTwice = allowsFailover(consequence.protection);
+      return mayMountTwice && isDiskOfSetup(state.revision.configuration, consequence.resource)
+        ? "dangerous"
+        : "harmful";
+    }
     case "no-failover":
       return consequence.unmanaged ? "harmless" : "harmful";
     default:

@@ -88,7 +88,7 @@ function findFault(
       kind: "missing-device",
       problem: `the block device ${name} does not exist`,
       remedy:
-        "Attach the disk, or leave the node out with the option nodes. If a resource creates it, use the option needs",
+        "Correct the name, attach the disk, or leave the node out with the option nodes. If a resource creates it, use the option needs",
     };
   const refuse = (problem: string, remedy: string) => ({ kind: "no-file-system", problem, remedy }) as const;
   const { content, claimedBy } = device;

@@ -1,9 +1,10 @@
 import { includesAny } from "../../../core/change/watch.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
+import { preventsStart, readinessProblem } from "../../../core/cib/health/readiness.js";
 import { isDegraded } from "../../../core/cib/operations/operation-result.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { nameInCommand, whyCommand } from "../../../core/cib/setups/resource-names.js";
-import { addressesOf } from "../../../core/cib/setups/setups.js";
+import { addressesOf, findSetup } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { nodesSeenRunning } from "../../../core/health/forecast/service-location.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
@@ -50,7 +51,8 @@ export function reportResult(
     );
   if (proxy) warnIfDegraded(session, state, proxy);
   const [holder] = vips.flatMap((vip) => nodesOf(state, vip));
-  const standby = candidates.find((node) => node !== holder);
+  const unready = warnOfUnready(session, state, setup.name);
+  const standby = candidates.find((node) => node !== holder && !unready.includes(node));
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
   const movable = vips[0] && nameInCommand(configuration, vips[0].id, "leader");
   const mayNotServe =
@@ -73,6 +75,17 @@ export function reportResult(
       `Remove it again: crm setup remove ${shellQuote(setup.name)}`,
     ]).slice(0, -1),
   ]);
+}
+
+/** Warns of each node that could not start the set-up's disk, and returns those nodes. */
+function warnOfUnready(session: Session, { revision, status }: ClusterState, name: string): NodeName[] {
+  const { mounts = [], drbd } = findSetup(revision.configuration, name) ?? {};
+  return sortedKeys(status.nodes).filter((node) => {
+    const problems = [...mounts, drbd].map((part) => part && readinessProblem(status.nodes[node]?.conditions, part.id));
+    const problem = problems.find(preventsStart);
+    if (problem) session.warn(`${node} cannot take over ${name}: ${problem.reason}`);
+    return problem !== undefined;
+  });
 }
 
 /**

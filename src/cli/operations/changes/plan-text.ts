@@ -22,6 +22,7 @@ import type { CommonOptions } from "../session-services.js";
 const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   vip: (address) => `serve ${address} from one node`,
   nic: (name) => `use the interface ${name}`,
+  port: (port) => (port === "none" ? "probe no port" : `probe port ${port} from another node`),
   prefer: (node) => `return to ${node} whenever it can serve`,
   provider: (driver) => `have the provider move the address, through the experimental driver ${driver}`,
   endpoint: (url) => `call the provider at ${url}`,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import { describeChanges } from "../../../../src/cli/operations/changes/plan-text.js";
+import { disksRemovedInUse } from "../../../../src/core/change/disk-removal.js";
 import { type Configuration, EMPTY_CONFIGURATION, type Primitive } from "../../../../src/core/cib/configuration.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import { expandResourceName } from "../../../../src/core/cib/setups/resource-names.js";
@@ -128,6 +129,14 @@ test("the plan shows the disk, and an edit that the command undoes", () => {
   const edited = { ...first, constraints: first.constraints.filter(({ kind }) => kind !== "order") };
   const plan = describeChanges(edited, setUp(edited, { prefer: ["lb1"] }), { showResources: false });
   assert.match(plan.join("\n"), /return to lb1.*Changes to the configuration:\n {2}\+ [^\n]*db-after-drbd/s);
+});
+
+test("a mount cannot be removed beneath a unit that runs", () => {
+  const before = setUp(EMPTY_CONFIGURATION, { mount: [DATA, WAL] });
+  const refusals = (after: Configuration, isActive: boolean) => disksRemovedInUse(before, after, () => isActive).length;
+  assert.equal(refusals(setUp(before, { mount: [DATA] }), true), 1);
+  assert.equal(refusals(setUp(before, { mount: [DATA] }), false), 0);
+  assert.equal(refusals(removeSetup(before, "db"), true), 0);
 });
 
 test("drain-timeout sets the parameter of the addresses, and survives a later run", () => {
