@@ -91,7 +91,9 @@ await inSystemdLab(
         await point("lb1", "/dev/gone");
         assert.match(await crm("cluster health"), /on lb1: \S+ does not exist/);
         await on("lb1", "crm --yes resource move store lb2 --pin");
-        await eventually("the mount on lb2", () => on("lb2", "mountpoint /srv/data"));
+        await eventually("the mount on lb2", async () =>
+          assert.match(await on("lb2", "findmnt /srv/data || true"), /ext4/),
+        );
       });
     });
   },
