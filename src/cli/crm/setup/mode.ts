@@ -2,7 +2,7 @@
 
 import { DRIVER_LIMITS } from "../../../core/change/driver-trials.js";
 import { describeLeftovers } from "../../../core/change/setup-trials.js";
-import { planUnitTrials, type TrialResult } from "../../../core/change/trials.js";
+import { newlyExclusiveUnits, planUnitTrials, type TrialResult } from "../../../core/change/trials.js";
 import { SHIPPED_DRIVERS } from "../../../core/cib/addresses/provider-addresses.js";
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
@@ -44,6 +44,9 @@ const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 export async function tryUnit(session: SessionServices, state: ClusterState, plan: SetupPlan): Promise<TrialResult[]> {
   const { configuration, server } = plan;
   if (server?.agent.class !== "systemd") return [];
+  // The change itself tries such a unit, and is refused if the unit would leave processes running.
+  const isNew = newlyExclusiveUnits(state.revision.configuration, configuration).includes(server.id);
+  if (isNew && !session.options.force) return [];
   const planned = { ...state, revision: { ...state.revision, configuration } };
   return runTrials(session, planUnitTrials(planned, server.id, Date.now()));
 }
