@@ -35,10 +35,16 @@ function limitDescriptors(pid: number, limit: number): void {
 async function withoutDescriptors<T>(action: () => Promise<T>): Promise<T> {
   const open = () => unlessThrown(() => openSync("/dev/null", "r"));
   const descriptors: number[] = [];
-  for (let descriptor = open(); descriptor !== undefined; descriptor = open()) descriptors.push(descriptor);
+  const exhaust = () => {
+    for (let descriptor = open(); descriptor !== undefined; descriptor = open()) descriptors.push(descriptor);
+  };
+  exhaust();
+  // An attempt that had already begun closes its descriptor later, which would end the shortage for good.
+  const timer = setInterval(exhaust, 5);
   try {
     return await action();
   } finally {
+    clearInterval(timer);
     for (const descriptor of descriptors) closeSync(descriptor);
   }
 }
