@@ -13,7 +13,7 @@ import type { DiskFinding } from "./findings.js";
 const UNSTABLE_NAME =
   /^\/dev\/((s|h|v|xv)d[a-z]+\d*|(nvme\d+n|mmcblk|loop|nbd|rbd|pmem|zd|dm-)\d+(p\d+)?|md1\d\d(p\d+)?|(block|disk\/by-diskseq)\/.*)$/;
 
-/** What to mount instead of a device with this signature. */
+/** The device to mount instead of one with this signature. */
 const UPPER_DEVICES: Readonly<Record<string, string>> = {
   crypto_LUKS: "the opened device in /dev/mapper, and the resource that opens it with the option needs",
   LVM2_member: "a logical volume, and the resource that activates it with the option needs",

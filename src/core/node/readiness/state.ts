@@ -72,11 +72,11 @@ export interface ReadinessTest {
   readonly recoveredAt?: number | undefined;
   /** While the problem lasts: how often it has blocked the resource, and when the latest block ends. */
   readonly block?: { readonly count: number; readonly until: number } | undefined;
-  /** Of a mount: the UUID of the file system that this node has seen first after its latest start. */
+  /** The UUID of the first file system that this node has seen after the latest start of a mount. */
   readonly mounted?: string | undefined;
-  /** Of a mount that is stopped here: the UUID that this node must see, because the latest holder has mounted it. */
+  /** The UUID that this node must see while a mount is stopped here, because the latest holder has mounted it. */
   readonly shared?: string | undefined;
-  /** Of a mount: its device has existed here while none of the resources that start earlier did. */
+  /** The device of a mount has existed here while none of the resources that start earlier did. */
   readonly isStandalone?: boolean | undefined;
 }
 
