@@ -19,7 +19,8 @@ export const SIXTH_RELEASE: Release = { commit: "935b24243", version: "0.5.0" };
 const SEVENTH_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
 const EIGHTH_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
 const NINTH_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "bc549a14e", version: "0.9.0" };
+const TENTH_RELEASE: Release = { commit: "bc549a14e", version: "0.9.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "d7f2a2e83", version: "0.10.0" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -32,6 +33,7 @@ export const RELEASES: readonly Release[] = [
   SEVENTH_RELEASE,
   EIGHTH_RELEASE,
   NINTH_RELEASE,
+  TENTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
