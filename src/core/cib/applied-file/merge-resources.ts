@@ -48,7 +48,18 @@ export function mergeResources(ownership: Ownership, wanted: Configuration, curr
   const remaining = current.resources.flatMap(successorsOf);
   const wrapped = byId(remaining.flatMap(descendantsOf));
   const unwrapped = declared.filter(({ id }) => !wrapped.has(id));
-  return interleave(unwrapped, remaining, resourceKey);
+  return interleave(withoutSettledDevices(unwrapped, remaining), remaining, resourceKey);
+}
+
+/**
+ * Returns `declared` without the fence devices that keep their place in `remaining`. A file lists its devices under a key of
+ * their own, so it states only their order among each other.
+ */
+function withoutSettledDevices(declared: readonly Resource[], remaining: readonly Resource[]): readonly Resource[] {
+  const devices = declared.filter((each) => each.kind === "primitive" && each.agent.class === "stonith");
+  const existing = remaining.filter((each) => devices.includes(each));
+  const isSettled = devices.every((each, index) => each === existing[index]);
+  return isSettled ? declared.filter((each) => !devices.includes(each)) : declared;
 }
 
 /**

@@ -15,9 +15,12 @@ import { differingObjects } from "../../../../src/core/cib/objects.js";
 import type { Revision } from "../../../../src/core/cib/revisions/revision.js";
 import { parseCrmText } from "../../../../src/formats/crm/parser.js";
 
-/** Statements are separated by semicolons, and `@ID` begins a primitive. */
+/** Statements are separated by semicolons. `@ID` begins a primitive, and `!ID` a fence device. */
 function file(text: string) {
-  const expanded = text.replaceAll("; ", "\n").replace(/@(\w+)/g, "primitive $1 ocf:quorate:Dummy");
+  const expanded = text
+    .replaceAll("; ", "\n")
+    .replace(/@(\w+)/g, "primitive $1 ocf:quorate:Dummy")
+    .replace(/!(\w+)/g, "primitive $1 stonith:fence_sim");
   const result = parseCrmText(expanded, "", { nodeIds: { n1: 1 } });
   assert.ok(result.kind === "ok", JSON.stringify(result));
   return result.declared;
@@ -33,6 +36,8 @@ const CASES: Record<string, readonly [previous: string, cluster: string, next: s
     "@a; @c",
     "@a; @b; @c; alert p /bin/true",
   ],
+  "fence devices keep their place": ["@a", "!p; @a; !q", "@a; !p; !q", "!p; @a; !q"],
+  "unless the file reorders them": ["@a", "!p; @a; !q", "@a; !q; !p", "@a; !q; !p"],
   "objects that the file drops go": ["@a; @b; alert p /bin/true", "@a; @b; alert p /bin/true", "@a", "@a"],
   "so do the references to them": ["@a; @b", "@a; @b; location l b 1: n1; tag t a b", "@a", "@a; tag t a"],
   "options are owned one by one": ["@a params x=1 y=1", "@a params x=2 y=1 z=1", "@a params x=1", "@a params x=1 z=1"],
