@@ -114,8 +114,11 @@ class Grouping {
           group.members = event.members;
         }
         this.#members = event.members;
-        this.#waiting.clear();
-        this.#changes = [];
+        // The operations go on while a node joins, as a fenced one does during the recovery from its loss.
+        if (event.lost.length + event.left.length > 0) {
+          this.#waiting.clear();
+          this.#changes = [];
+        }
         this.#forgetIncidentsOn(event.lost);
         // A DC that already has quorum records no change when a minority joins it.
         if (event.joined.length > 0 && !event.joined.includes(node) && !this.#open.has(`quorum ${node}`))

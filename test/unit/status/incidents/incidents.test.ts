@@ -264,6 +264,16 @@ test("an incident ends with an operation that outlives its transition", () => {
   assert.deepEqual(new Set(outcomes), new Set(["completed"]));
 });
 
+test("a recovery stays one incident if the fenced node rejoins during a start", () => {
+  const group = ["primitive disk ocf:test:Dummy", ...DB, "group service disk db"];
+  const steps = ["op-slow disk start takes=15s", "crash gamma", "run for=4s", "boot gamma", "run until=idle"];
+  const incidents = incidentsAfter([FENCE, "rsc_defaults resource-stickiness=1000", ...group], ...steps);
+  assert.deepEqual(incidents.map(outline), [
+    "node-loss critical recovered: gamma lost; fenced; disk, db started on beta",
+    "node-join info completed: gamma joined",
+  ]);
+});
+
 test("a move that an agent's attribute causes is not blamed on root", () => {
   const configuration = [...VIP, "location online vip rule -inf: link eq 0"];
   const [incident] = incidentsAfter(configuration, "attribute gamma link 0", "run until=idle");
