@@ -15,7 +15,7 @@ test("--force accepts a doubt but no second mount, and only a new mount is teste
   for (const option of ["--dry-run", "--force"])
     assert.match(await cluster.crm(`${SET_UP} ${option}`, ExitCode.unsafe), /lb3: FAILED: .* is mounted on \/mnt/);
   cluster.step("shared-disk cloned lb3");
-  assert.match(await cluster.crm(SET_UP, ExitCode.unsafe), /is not the same disk.*again with --force/s);
+  assert.match(await cluster.crm(SET_UP, ExitCode.unsafe), /is not the same disk.*If the finding is wrong.*--force/s);
   assert.match(await cluster.crm(`${SET_UP} --force`), /WARNING: .*is not the same disk/);
 
   const move = "resource param db-mount set directory /srv/new";

@@ -174,6 +174,25 @@ test("the mode is the safest that the cluster allows", () => {
   assert.equal(modeOf(3, []), "leases");
 });
 
+test("a pair is advised to test only the fencing that has never been tested", () => {
+  const nodes = Object.fromEntries(Object.entries(cluster.state.membership.nodes).slice(0, 2));
+  const membership = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode: true } };
+  const configuration = readConfiguration(["primitive power stonith:fence_sim"], { lb1: 1, lb2: 2 });
+  const plan = applySetup(configuration, parseSetup("address", { vip: ["198.18.0.100"] }));
+  const details = { origin: "root", delegate: "lb1", reason: "", progress: "", time: 1 };
+  const passed = { ...details, action: "reboot", device: "power", state: "succeeded" } as const;
+  const adviceAfter = (...targets: string[]) => {
+    const fencing = targets.map((target) => ({ ...passed, id: target, target }));
+    const status = { ...idleStatus(Object.keys(nodes)), fencing };
+    const { advice } = describeMode({ ...cluster.state, self: "lb1", membership, status }, plan);
+    return advice.filter((line) => line.includes("crm fence test"));
+  };
+  const own = "Test the fencing of lb1, on lb2: crm fence test lb1";
+  assert.deepEqual(adviceAfter(), [own, "Test the fencing of lb2: crm fence test lb2"]);
+  assert.deepEqual(adviceAfter("lb2"), [own]);
+  assert.deepEqual(adviceAfter("lb1", "lb2"), []);
+});
+
 test("the plan of a unit that must not run twice announces its start guard", () => {
   const explain = (options: SetupValues) => {
     const configuration = readConfiguration(["primitive power stonith:fence_sim"], { lb1: 1, lb2: 2, lb3: 3 });

@@ -10,6 +10,7 @@ import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { isAvailabilityMode } from "../../../core/resources/fencing/availability-mode.js";
+import { lastPassedTest } from "../../../core/resources/fencing/passed-tests.js";
 import {
   describeProtection,
   excludesSecondInstance,
@@ -108,6 +109,17 @@ export function describeProvider({ driver }: ProviderSettings): string[] {
   ];
 }
 
+/** Returns a command for each node whose fencing has never been tested. A node cannot test its own. */
+function adviseFenceTests({ membership, self, status }: ClusterState, configuration: Configuration): string[] {
+  const nodes = sortedKeys(membership.nodes);
+  return nodes
+    .filter((node) => !lastPassedTest(configuration, status, node))
+    .map((node) => {
+      const place = node === self ? `, on ${nodes.find((each) => each !== self)}` : "";
+      return `Test the fencing of ${node}${place}: crm fence test ${shellQuote(node)}`;
+    });
+}
+
 function scopeOf(state: ClusterState, configuration: Configuration): ProtectionScope {
   const input = { ...inputWithoutSecrets(state, Date.now()), configuration };
   return { input, settings: resolve(input) };
@@ -187,7 +199,7 @@ export function describeMode(
         ...(pauseRisk ? [`NOT GUARANTEED: ${pauseRisk}.`] : []),
       ],
       advice: [
-        `Test the fence devices: crm fence test ${shellQuote(nodes.find((node) => node !== state.self) ?? "NODE")}`,
+        ...adviseFenceTests(state, configuration),
         `To fail over without waiting for them, add a witness on a third machine: ${ADD_WITNESS}`,
       ],
     };

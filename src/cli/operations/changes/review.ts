@@ -163,10 +163,11 @@ async function decide(
   const needsForce = news.some(
     ({ kind, severity }) => severity === "dangerous" && (!asks(mode) || ALWAYS_FORCED.includes(kind)),
   );
-  if (needsForce && !acceptsDanger(mode))
-    throw unsafe(
-      [...harms, "nothing was changed; to make the change anyway, run the command again with --force"].join("\n"),
-    );
+  if (needsForce && !acceptsDanger(mode)) {
+    const isBroken = news.some(({ kind }) => kind === "broken-setup");
+    const advice = isBroken ? "correct that first. If the finding is wrong" : "to make the change anyway";
+    throw unsafe([...harms, `nothing was changed; ${advice}, run the command again with --force`].join("\n"));
+  }
 
   const unconfirmed = describeImpact(news.filter(needsConsent));
   if (unconfirmed.length > 0 && mode === "script")
