@@ -1,6 +1,8 @@
 /** The parameters and `CRM_meta_*` variables of an agent call (Pacemaker Administration, "Environment Variables"). */
 import type { Values } from "../../../cib/configuration.js";
 import { timeoutOriginVariable } from "../../../cib/operations/unit-timeouts.js";
+import { SETUP_META } from "../../../cib/setups/setup-owner.js";
+import { isMountAgent } from "../../../cib/setups/storage.js";
 import type { Millis } from "../../../model/duration.js";
 import type { NodeName } from "../../../model/names.js";
 import type { ExitCode } from "../../../model/ocf.js";
@@ -48,6 +50,10 @@ export function agentEnvironment(call: AgentCall): Values {
   if (call.scriptWaitMs) variables.CRM_meta_script_wait = String(call.scriptWaitMs);
   if (call.nameInCommand && call.nameInCommand !== primitive.id)
     variables.CRM_meta_name_in_command = call.nameInCommand;
+  // A shell ignores SIGTERM, and the agent waits half of its timeout before it kills. Debian 12's agent lacks the parameter,
+  // so a set-up cannot store it.
+  if (operation.name === "stop" && isMountAgent(primitive.agent) && primitive.meta[SETUP_META])
+    variables.term_signals ??= "TERM HUP";
   if (migration) {
     variables.CRM_meta_migrate_source = migration.source;
     variables.CRM_meta_migrate_target = migration.target;
