@@ -43,10 +43,16 @@ function selectIncidents(incidents: readonly Incident[], count: number): Inciden
   return incidents.filter((incident) => ranked.indexOf(incident) >= ranked.length - count);
 }
 
-/** Returns whether the incident is a check that failed harmlessly while the cluster was recovering a resource. */
+/**
+ * Returns whether the incident only accompanies the recovery from `cause`. A check may fail harmlessly meanwhile, and a node
+ * that was cut off records its own view of the split.
+ */
 function isSideEffect({ kind, outcome, outage, time }: Incident, cause: Incident): boolean {
-  if (kind !== "check-failure" || outcome !== "recovered" || outage || cause.kind !== "resource-failure") return false;
-  return time >= cause.time && time <= cause.time + (cause.durationMs ?? 0) + FOLLOW_UP_MS;
+  if (outage || time > cause.time + (cause.durationMs ?? 0) + FOLLOW_UP_MS) return false;
+  if (kind === "check-failure")
+    return outcome === "recovered" && cause.kind === "resource-failure" && time >= cause.time;
+  const isLoss = kind === "node-loss" || kind === "quorum-loss";
+  return isLoss && cause.kind === "node-loss" && cause.outage !== undefined && time >= cause.time - FOLLOW_UP_MS;
 }
 
 /** Returns the summary in at most `length` characters. A long title leaves up to half of them for the result. */

@@ -23,6 +23,16 @@ test("a short answer has the failover, and not the check that failed during it",
   assert.match(shortAnswer(failover, checkAt(60_000)), /check failed on lb3/);
 });
 
+test("a short answer has the failover, and not the view of the node that was cut off", () => {
+  const outage = { start: 0, state: "ended", services: ["db"], errorMs: 0, isLowerBound: false } as const;
+  const failover = { ...incident("node-loss", 0, "lb2 lost", "fenced; db started on lb1"), outage };
+  for (const kind of ["node-loss", "quorum-loss"] as const) {
+    const viewAt = (time: number) => incident(kind, time, "lb1 lost", "db stopped on lb2");
+    assert.match(shortAnswer(failover, viewAt(130)), /lb2 lost; fenced/);
+    assert.match(shortAnswer(failover, viewAt(60_000)), /lb1 lost/);
+  }
+});
+
 test("a rejected rollout is not called completed", () => {
   const rollout = incident("rollout", 0, "Rollout of /cfg", "rejected: typo");
   assert.match(shortAnswer({ ...rollout, outcome: "completed" }), /rejected: typo$/);
