@@ -111,19 +111,24 @@ function judgeContent(trial: DiskTrial, mount: NewMount, node: NodeName, facts: 
 /** `top` is the outermost new mount above `path`, or `path` itself. The old files must leave that too. */
 function describeMove(trial: DiskTrial, mount: NewMount, path: string, top: string, isInUse: boolean): string {
   const { unit, runningUnit, drbd, needs } = trial;
-  const quote = (commands: readonly (readonly string[])[]) => `\`${commands.map(shellLine).join(" && ")}\``;
+  const quote = (lines: readonly string[]) => `\`${lines.join(" && ")}\``;
   const aside = `${top}${path.slice(top.length).replaceAll("/", "-")}.local`;
   // The agent creates a missing directory, but not the target of a link.
-  const move = quote([["mv", "-T", path, aside], ...(path === mount.directory ? [] : [["mkdir", path]])]);
+  const move = quote([
+    shellLine(["mv", "-T", path, aside]),
+    ...(path === mount.directory ? [] : [shellLine(["mkdir", path])]),
+  ]);
   // A copy would mount the disk a second time.
   if (isInUse) return `Stop the programs that use those files, and move them aside on each of those nodes: ${move}`;
 
   const copy = quote([
-    ...(drbd ? [["drbdadm", "primary", drbd.resource]] : []),
-    ["mount", mount.device, "/mnt"],
-    ["cp", "-a", `${path}/.`, "/mnt/"],
-    ["umount", "/mnt"],
-    ...(drbd ? [["drbdadm", "secondary", drbd.resource]] : []),
+    ...(drbd ? [shellLine(["drbdadm", "primary", drbd.resource])] : []),
+    shellLine(["mount", mount.device, "/mnt"]),
+    // The disk may have the real data already, and this node only the files that its package has created.
+    "! find /mnt -type f | grep -m 1 .",
+    shellLine(["cp", "-a", `${path}/.`, "/mnt/"]),
+    "umount /mnt",
+    ...(drbd ? [shellLine(["drbdadm", "secondary", drbd.resource])] : []),
   ]);
   const stop = runningUnit
     ? `Run \`crm --wait resource stop ${shellQuote(runningUnit)}\`, and start it again after this change`
@@ -132,6 +137,7 @@ function describeMove(trial: DiskTrial, mount: NewMount, path: string, top: stri
   return [
     ...(stop ? [stop] : []),
     `If the disk does not have the data yet, and no node has mounted it, copy the files on ${source}: ${copy}`,
+    "If that prints the name of a file, the disk is not empty, and nothing was copied",
     `Then move the files aside on each of those nodes: ${move}`,
   ].join(". ");
 }

@@ -60,6 +60,7 @@ function defineTests(): void {
     const [, copy, move] = /on lb1, lb2, the mount would hide.*`(mount [^`]*)`.*`(mv [^`]*)`/.exec(hidden) ?? [];
     assert.ok(copy && move, hidden);
     await lb1.sh(`${copy} && ${move}`);
+    assert.match(await lb2.sh(`${copy} && echo copied; umount /mnt`), /^\/mnt\/\S+\n$/, "a second copy is refused");
     await lb2.sh(move);
 
     const uid = (await lb2.sh("id -u postgres")).trim();
@@ -70,6 +71,16 @@ function defineTests(): void {
     assert.match(await setUp("--yes"), /is the same disk.*exit 0/s);
     await cluster.waitUntilActive("db-unit");
     assert.match(await setUp("--yes"), /already up to date.*exit 0/s);
+  });
+
+  test("a shell in the mounted directory is hung up, so that a move need not wait for its kill", async () => {
+    const name = /running on: (\w+)/.exec(await cluster.node("lb1").sh("crm resource locate db"))?.[1] ?? "";
+    const holder = cluster.node(name);
+    const shell = "trap '' TERM; trap 'touch /root/hung-up; exit' HUP; while :; do read -t 1 <>/root/fifo; done";
+    await holder.writeFile("/root/shell", shell);
+    await holder.sh("mkfifo /root/fifo; systemd-run --working-directory=/var/lib/postgresql bash /root/shell");
+    await holder.sh(`crm --yes --wait resource move db ${name === "lb1" ? "lb2" : "lb1"}`);
+    await holder.sh("test -e /root/hung-up && ! mountpoint -q /var/lib/postgresql");
   });
 }
 
