@@ -44,6 +44,8 @@ test(
     const refusal = await cluster.crm(`${SET_UP} --force`, ExitCode.unsafe);
     assert.match(refusal, /the disk needs fencing.*there is no fence device/);
     assert.doesNotMatch(refusal, /may-run-twice|requires quorum/);
+    await cluster.crm("configure property stonith-enabled=false");
+    assert.match(await cluster.crm(SET_UP, ExitCode.unsafe), /Run `crm configure property stonith-enabled=true`/);
   },
 );
 

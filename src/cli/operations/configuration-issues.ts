@@ -69,7 +69,7 @@ export async function requireValid(
 ): Promise<readonly Issue[]> {
   const issues = await findNewIssues(before, after, checkAgents);
   const errors = issues.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw invalidConfiguration(errors.map(problemText).join("\n"));
+  if (errors.length > 0) throw invalidConfiguration([...new Set(errors.map(problemText))].join("\n"));
   return issues;
 }
 

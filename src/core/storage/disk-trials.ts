@@ -8,7 +8,7 @@ import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterView } from "../resources/scheduler/current.js";
 import { hasWatchdog } from "../resources/scheduler/input.js";
-import { describeGap, protectionOf } from "../resources/scheduler/protection.js";
+import { describeGap, type Gap, protectionOf } from "../resources/scheduler/protection.js";
 import { type PrimitiveSettings, primitivesIn } from "../resources/scheduler/resolve/settings.js";
 import type { DiskQuery, MountPoint } from "./facts.js";
 
@@ -55,8 +55,8 @@ export interface DiskTrial {
   /** All mounts of the configuration after the change. `isOwn`: a part of this set-up, or one of its `needs`. */
   readonly configured: readonly (ConfiguredMount & { readonly isOwn: boolean })[];
   readonly mountUnits: readonly string[];
-  /** Why the cluster would not fence a node before it mounts elsewhere. `isOfRequires`: a meta-attribute is the cause. */
-  readonly unfenced: readonly { readonly node: NodeName; readonly cause: string; readonly isOfRequires: boolean }[];
+  /** Why the cluster would not fence a node before it mounts elsewhere. The gap `requires` is that meta-attribute. */
+  readonly unfenced: readonly { readonly node: NodeName; readonly cause: string; readonly gap: Gap | "requires" }[];
 }
 
 export function hasDisks(configuration: Configuration): boolean {
@@ -227,12 +227,12 @@ function findFencingGap(
     if (protection.kind === "fence-device" || protection.kind === "watchdog") continue;
     if (protection.kind !== "nothing") {
       const cause = `${disk.originOf("requires") ?? disk.id} has requires=${disk.meta.requires}`;
-      return { node, cause, isOfRequires: true };
+      return { node, cause, gap: "requires" };
     }
     // A member arms its watchdog once the configuration uses it. Until then, the cluster does not recover from its loss.
     const hadToArm = isMember(current, node) && hasWatchdog(current.input);
     if (protection.cause === "watchdog-not-armed" && !hadToArm) continue;
-    return { node, cause: describeGap(protection.cause), isOfRequires: false };
+    return { node, cause: describeGap(protection.cause), gap: protection.cause };
   }
   return undefined;
 }

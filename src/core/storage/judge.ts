@@ -20,6 +20,11 @@ import { findSecondMounts } from "./second-mounts.js";
 /** The facts of each node that was asked, or why it has sent none. */
 export type DiskAnswers = Readonly<Record<NodeName, DiskFacts | { readonly error: string }>>;
 
+const FENCING_REMEDIES: Readonly<Record<string, string>> = {
+  requires: "Remove that meta-attribute",
+  "fencing-disabled": "Run `crm configure property stonith-enabled=true`, and add fence devices if there are none",
+};
+
 /** Returns the findings. Nodes with the same finding share one. */
 export function judgeDisks(trial: DiskTrial, answers: DiskAnswers): DiskFinding[] {
   const facts = new Map<NodeName, DiskFacts>();
@@ -45,7 +50,7 @@ export function judgeDisks(trial: DiskTrial, answers: DiskAnswers): DiskFinding[
 
 function judgeFencing({ unfenced, runners }: DiskTrial): DiskFinding[] {
   const onlyVoters = unfenced.every(({ node }) => !runners.includes(node));
-  return unfenced.map(({ node, cause, isOfRequires }): DiskFinding => {
+  return unfenced.map(({ node, cause, gap }): DiskFinding => {
     if (onlyVoters)
       return {
         kind: "no-fencing",
@@ -57,9 +62,9 @@ function judgeFencing({ unfenced, runners }: DiskTrial): DiskFinding[] {
       kind: "no-fencing",
       nodes: [node],
       problem: `the disk needs fencing, because two mounts destroy its file system, but ${cause}`,
-      remedy: isOfRequires
-        ? "Remove that meta-attribute"
-        : "Set up fencing first, with `crm fence add` or a watchdog: see docs/how-to/fencing.md",
+      remedy:
+        getOwn(FENCING_REMEDIES, gap) ??
+        "Set up fencing first, with `crm fence add` or a watchdog: see docs/how-to/fencing.md",
     };
   });
 }

@@ -30,7 +30,8 @@ export async function removeDevices({ args: ids, session, line }: Invocation): P
     session.warn(
       `${resources.join(", ")} will lose the protection of fencing on ${nodes.join(", ")}, and will not fail over from there`,
     );
-  else session.print(["No service loses its protection."]);
+  // The impact of the change says if the addresses of a pair lose their protection.
+  else if (nodes.length === 0 || !state.membership.quorum.twoNode) session.print(["No service loses its protection."]);
   const confirmation = nodes.length > 0 ? { question: `Do you want to remove ${ids.join(", ")}` } : undefined;
   await makeChange(session, { before: state, request, confirmation });
   const others = [...emptied, ...referring];

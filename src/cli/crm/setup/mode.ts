@@ -18,6 +18,7 @@ import {
   type ProtectionScope,
   protectionOf,
 } from "../../../core/resources/scheduler/protection.js";
+import { summarizeProtection } from "../../../core/resources/scheduler/protection-summary.js";
 import { resolve } from "../../../core/resources/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { ProviderSettings } from "../../../formats/setups/options.js";
@@ -78,15 +79,17 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan, unitTria
       explanation: [`NOT GUARANTEED: a stop of ${unit} leaves processes running, so it may run twice.`, ...leftovers],
       advice: [],
     };
+  const scope = scopeOf(state, configuration);
+  const settings = scope.settings.primitives.filter(({ id }) => id === server.id);
   const lines = [
-    ...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`)),
+    ...settings.map((each) => `The protection of ${unit} is: ${summarizeProtection(scope, each).text}.`),
     `systemd will refuse to start ${unit} on a node where the cluster does not run it.`,
   ];
   // The mode of the address would say that no fence device is needed.
   if (mode.name === "leases" && protections.some(({ kind }) => kind === "nothing"))
     return { name: "fencing", explanation: [`${unit} needs fencing, which not every node has.`, ...lines], advice: [] };
   if (mode.name !== "leases") return { ...mode, explanation: [...mode.explanation, ...lines] };
-  const pauseRisk = describePauseRisk(sortedKeys(state.membership.nodes), scopeOf(state, configuration));
+  const pauseRisk = describePauseRisk(sortedKeys(state.membership.nodes), scope);
   const explanation = [`A lost node is fenced before another one starts ${unit}.`, ...lines];
   return {
     name: "fencing",

@@ -50,7 +50,7 @@ const GAPS = {
 } as const;
 
 /** Every problem of a device blocks recovery. */
-type Gap = keyof typeof GAPS | DeviceProblem;
+export type Gap = keyof typeof GAPS | DeviceProblem;
 
 function gapOf(cause: Gap): { readonly recovery: "blocked" | "unproven"; readonly text: Name } {
   return isDeviceProblem(cause) ? { recovery: "blocked", text: DEVICE_PROBLEMS[cause] } : GAPS[cause];
