@@ -26,6 +26,11 @@ export interface AgentDirectories {
 const PARAMETER = /^[A-Za-z0-9_.:#-]+$/;
 /** The only parameter that the standard passes without the OCF_RESKEY_ prefix. */
 const CHECK_LEVEL = "OCF_CHECK_LEVEL";
+/**
+ * A shell ignores SIGTERM, and the agent of a mount waits half of its timeout before it kills. Debian 12's agent lacks this
+ * parameter, so a set-up cannot store it.
+ */
+const HANG_UP = { term_signals: "TERM HUP" };
 
 export type Environment =
   | { readonly ok: true; readonly variables: Readonly<Record<string, string>> }
@@ -46,7 +51,8 @@ export function ocfEnvironment(
       ok: false,
       reason: `parameter ${JSON.stringify(invalid[0])} has a name or value that is invalid in an environment variable`,
     };
-  const params = Object.entries(spec.params).map(([name, value]) => {
+  const defaults = spec.params.CRM_meta_hangs_up ? HANG_UP : {};
+  const params = Object.entries({ ...defaults, ...spec.params }).map(([name, value]) => {
     return [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const;
   });
   const files = managedFiles.length > 0 && { QUORATE_MANAGED_FILES: managedFiles.join("\n") };

@@ -166,6 +166,12 @@ test("the environment of an agent", () => {
     QUORATE_SOCKET: "/run/q/quorated.sock",
     QUORATE_KEEP: "/var/lib/q/agents",
   });
+
+  const signalsOf = (params: Record<string, string>) => {
+    const unmount = ocfEnvironment({ ...spec, params: { CRM_meta_hangs_up: "true", ...params } }, directories);
+    return unmount.ok && unmount.variables.OCF_RESKEY_term_signals;
+  };
+  assert.deepEqual([signalsOf({}), signalsOf({ term_signals: "INT" })], ["TERM HUP", "INT"]);
 });
 
 test("the result for an active resource lists the parameters that need a restart", async (context) => {

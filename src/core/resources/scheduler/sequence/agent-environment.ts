@@ -50,10 +50,8 @@ export function agentEnvironment(call: AgentCall): Values {
   if (call.scriptWaitMs) variables.CRM_meta_script_wait = String(call.scriptWaitMs);
   if (call.nameInCommand && call.nameInCommand !== primitive.id)
     variables.CRM_meta_name_in_command = call.nameInCommand;
-  // A shell ignores SIGTERM, and the agent waits half of its timeout before it kills. Debian 12's agent lacks the parameter,
-  // so a set-up cannot store it.
   if (operation.name === "stop" && isMountAgent(primitive.agent) && primitive.meta[SETUP_META])
-    variables.term_signals ??= "TERM HUP";
+    variables.CRM_meta_hangs_up = "true";
   if (migration) {
     variables.CRM_meta_migrate_source = migration.source;
     variables.CRM_meta_migrate_target = migration.target;

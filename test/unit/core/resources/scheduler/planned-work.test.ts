@@ -104,18 +104,17 @@ test("in standby, the proxy stops after the handover, and gets the address's dra
   assert.ok(waitsFor(scheduleFor(state), actionName(stop), "migrate_from vip on n2"));
 });
 
-test("the unmount of a set-up's disk hangs up shells, unless the administrator has chosen the signals", () => {
-  const signalsOf = (settings: string) => {
+test("only the unmount of a set-up's disk hangs up shells", () => {
+  const hangsUp = (settings: string) => {
     const mount = `primitive disk ocf:heartbeat:Filesystem params device=/dev/a directory=/srv ${settings}`;
     const state = converged(configured(mount, "location home disk 1: n1"));
     const { actions } = scheduleFor(withNodeAttribute(state, "n1", { standby: "on" })).graph;
     return actions.flatMap((each) =>
-      each.kind === "resource" && each.operation === "stop" ? [each.params.term_signals] : [],
+      each.kind === "resource" && each.operation === "stop" ? [each.params.CRM_meta_hangs_up] : [],
     );
   };
-  assert.deepEqual(signalsOf("meta crm-setup=service:db"), ["TERM HUP"]);
-  assert.deepEqual(signalsOf("term_signals=INT meta crm-setup=service:db"), ["INT"]);
-  assert.deepEqual(signalsOf(""), [undefined]);
+  assert.deepEqual(hangsUp("meta crm-setup=service:db"), ["true"]);
+  assert.deepEqual(hangsUp(""), [undefined]);
 });
 
 test("a proxy gets no time for a drain after a failure, without quorum, or when it loses a ticket", () => {
