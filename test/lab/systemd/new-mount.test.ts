@@ -78,9 +78,9 @@ function defineTests(): void {
     const holder = cluster.node(name);
     const shell = "trap '' TERM; trap 'touch /root/hung-up; exit' HUP; while :; do read -t 1 <>/root/fifo; done";
     await holder.writeFile("/root/shell", shell);
-    await holder.sh("mkfifo /root/fifo; systemd-run --working-directory=/var/lib/postgresql bash /root/shell");
+    await holder.sh(`mkfifo /root/fifo; systemd-run --working-directory=${DATA} bash /root/shell`);
     await holder.sh(`crm --yes --wait resource move db ${name === "lb1" ? "lb2" : "lb1"}`);
-    await holder.sh("test -e /root/hung-up && ! mountpoint -q /var/lib/postgresql");
+    await holder.sh(`test -e /root/hung-up && ! mountpoint -q ${DATA}`);
   });
 }
 
