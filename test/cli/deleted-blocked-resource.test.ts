@@ -1,3 +1,4 @@
+// Tags: full
 /** A resource that is deleted after its start and its stop have failed may have left a process behind. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm file push` with a file that closes a port on purpose. `moved` turns port 80 into 8000 (sim/world/files.ts). */
 import assert from "node:assert/strict";
 import { test } from "node:test";

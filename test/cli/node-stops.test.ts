@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm cluster stop`, `--wait` and consent, on a node that is not the DC. The simulator cannot stop the local daemon. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

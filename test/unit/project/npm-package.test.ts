@@ -1,3 +1,4 @@
+// Tags: full
 /** The files that npm packs from the latest build. test/release/npm.test.ts builds and installs the real tarball. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

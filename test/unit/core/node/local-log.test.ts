@@ -1,3 +1,4 @@
+// Tags: full
 /** The log of gamma, which holds the address and is not the DC. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

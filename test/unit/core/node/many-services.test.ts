@@ -1,3 +1,4 @@
+// Tags: full
 /** One event costs a node one batch of work, however many services it concerns. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Runs quorate-witness as a process: configuration errors, keys, startup and shutdown. */
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";

@@ -1,3 +1,4 @@
+// Tags: full
 /** What the status of a simulated cluster says while a fence device, or another resource, fails and is retried. */
 
 import assert from "node:assert/strict";

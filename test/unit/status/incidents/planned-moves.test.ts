@@ -1,3 +1,4 @@
+// Tags: full
 /** A planned move is an outage only if its clients notice it. */
 
 import assert from "node:assert/strict";

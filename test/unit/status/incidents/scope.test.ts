@@ -1,3 +1,4 @@
+// Tags: full
 /** The incidents of one service. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

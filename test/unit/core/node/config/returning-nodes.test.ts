@@ -1,3 +1,4 @@
+// Tags: full
 /** Removed, reinstalled and new nodes in a simulated cluster, and what the status says about them. */
 
 import assert from "node:assert/strict";

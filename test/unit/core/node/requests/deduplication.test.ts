@@ -1,3 +1,4 @@
+// Tags: full
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
