@@ -34,6 +34,8 @@ function createPort(context: TestContext, hasTls = false) {
   let port = 0;
   context.after(() => void server?.close());
   const giveTo = async (uid: number): Promise<number> => {
+    // The uid changes for all threads, so it would fail a write in the background.
+    await settleWrites();
     server?.close();
     const respond: RequestListener = (_, response) => response.end(String(requests.push(uid)));
     server = hasTls ? createTlsServer({ key: pem, cert: pem }, respond) : createServer(respond);
