@@ -20,7 +20,8 @@ const SEVENTH_RELEASE: Release = { commit: "1205d511c", version: "0.6.0" };
 const EIGHTH_RELEASE: Release = { commit: "2cb90b959", version: "0.7.0" };
 const NINTH_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
 const TENTH_RELEASE: Release = { commit: "bc549a14e", version: "0.9.0" };
-export const PREVIOUS_RELEASE: Release = { commit: "d7f2a2e83", version: "0.10.0" };
+const ELEVENTH_RELEASE: Release = { commit: "d7f2a2e83", version: "0.10.0" };
+export const PREVIOUS_RELEASE: Release = { commit: "40e84dec9", version: "0.10.1" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -34,6 +35,7 @@ export const RELEASES: readonly Release[] = [
   EIGHTH_RELEASE,
   NINTH_RELEASE,
   TENTH_RELEASE,
+  ELEVENTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
