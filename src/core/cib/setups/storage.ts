@@ -1,6 +1,7 @@
 /** The parts of a service's set-up that hold its data: mounts, DRBD, and the constraints that place them. */
 import type { NodeName, ResourceId } from "../../model/names.js";
-import type { AgentName, Constraint, Resource } from "../configuration.js";
+import type { AgentName, Constraint, Resource, Values } from "../configuration.js";
+import { SETUP_META } from "./setup-owner.js";
 
 export const MOUNT_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "Filesystem" };
 export const DRBD_AGENT: AgentName = { class: "ocf", provider: "linbit", type: "drbd" };
@@ -8,6 +9,11 @@ export const DRBD_AGENT: AgentName = { class: "ocf", provider: "linbit", type: "
 /** Any provider counts, because sites keep patched copies of agents under their own. */
 export function isMountAgent(agent: AgentName): boolean {
   return agent.class === "ocf" && agent.type === MOUNT_AGENT.type;
+}
+
+/** Returns the variable with which the unmount of a set-up's disk also ends shells (daemon/executor/ocf-environment.ts). */
+export function hangUpVariable(agent: AgentName, meta: Values, operation: string): Values {
+  return operation === "stop" && isMountAgent(agent) && meta[SETUP_META] ? { CRM_meta_hangs_up: "true" } : {};
 }
 
 export function isDrbdAgent(agent: AgentName): boolean {

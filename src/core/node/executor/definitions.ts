@@ -13,7 +13,9 @@ import { isSameAgent, type Values } from "../../cib/configuration.js";
 import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
 import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import type { Revision } from "../../cib/revisions/revision.js";
+import { hangUpVariable } from "../../cib/setups/storage.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -162,7 +164,10 @@ function withStartParameters(spec: OperationSpec, start: OperationSpec): Operati
   return { ...spec, params: { ...filterNames(spec.params, (name) => !names.includes(name)), ...started } };
 }
 
-/** Returns the operation of a deleted resource with its last `timeout` and `on-fail`. A DC of version 0.3 or earlier sends the defaults. */
+/**
+ * Returns the operation of a deleted resource with its last `timeout` and `on-fail`, for which a DC of version 0.3 or earlier
+ * sends the defaults. No DC knows whether a deleted mount has belonged to a set-up.
+ */
 function withLastOptions(state: NodeState, spec: OperationSpec): OperationSpec {
   for (const revision of knownRevisions(state).toReversed()) {
     const primitive = findPrimitive(revision, spec.resource);
@@ -170,7 +175,9 @@ function withLastOptions(state: NodeState, spec: OperationSpec): OperationSpec {
     const options = configuredOptions(revision.configuration, primitive.id, spec.operation);
     const timed = options.timeout === undefined ? spec : withTimeoutFrom(options, spec);
     const onFail = options["on-fail"];
-    return onFail === undefined ? timed : { ...timed, params: { ...timed.params, CRM_meta_on_fail: onFail } };
+    const hangUp = hangUpVariable(spec.agent, effectiveValues(primitive.meta), spec.operation);
+    const params = { ...timed.params, ...hangUp };
+    return { ...timed, params: onFail === undefined ? params : { ...params, CRM_meta_on_fail: onFail } };
   }
   return spec;
 }

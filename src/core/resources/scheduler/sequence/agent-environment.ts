@@ -1,8 +1,7 @@
 /** The parameters and `CRM_meta_*` variables of an agent call (Pacemaker Administration, "Environment Variables"). */
 import type { Values } from "../../../cib/configuration.js";
 import { timeoutOriginVariable } from "../../../cib/operations/unit-timeouts.js";
-import { SETUP_META } from "../../../cib/setups/setup-owner.js";
-import { isMountAgent } from "../../../cib/setups/storage.js";
+import { hangUpVariable } from "../../../cib/setups/storage.js";
 import type { Millis } from "../../../model/duration.js";
 import type { NodeName } from "../../../model/names.js";
 import type { ExitCode } from "../../../model/ocf.js";
@@ -50,8 +49,7 @@ export function agentEnvironment(call: AgentCall): Values {
   if (call.scriptWaitMs) variables.CRM_meta_script_wait = String(call.scriptWaitMs);
   if (call.nameInCommand && call.nameInCommand !== primitive.id)
     variables.CRM_meta_name_in_command = call.nameInCommand;
-  if (operation.name === "stop" && isMountAgent(primitive.agent) && primitive.meta[SETUP_META])
-    variables.CRM_meta_hangs_up = "true";
+  Object.assign(variables, hangUpVariable(primitive.agent, primitive.meta, operation.name));
   if (migration) {
     variables.CRM_meta_migrate_source = migration.source;
     variables.CRM_meta_migrate_target = migration.target;

@@ -5,6 +5,7 @@ import { readConfiguration } from "../../../../../sim/scenario/configuration-tex
 import type { Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import type { OperationSpec } from "../../../../../src/core/cib/operations/operation-spec.js";
+import { MOUNT_AGENT } from "../../../../../src/core/cib/setups/storage.js";
 import { operationKey } from "../../../../../src/core/cib/status.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { executeOperation, handleOperationFinished } from "../../../../../src/core/node/executor/operations.js";
@@ -23,10 +24,16 @@ function spec(operation: string, params: Values, interval = 0): OperationSpec {
   return { resource: "db", agent: AGENT, operation, interval, timeoutMs: 20_000, params };
 }
 
-/** `activeResources` are the records of the previous daemon. */
-function startExecutor(activeResources: readonly OperationSpec[] = [], lines = ["primitive db ocf:heartbeat:Dummy"]) {
-  const configuration = readConfiguration(lines, { lb1: 1 });
-  const revisions = [{ version: { epoch: 0, number: 1 }, author: "root", time: 0, comment: "", configuration }];
+/** `activeResources` are the records of the previous daemon. `later` are the revisions that follow that of `lines`. */
+function startExecutor(
+  activeResources: readonly OperationSpec[] = [],
+  lines = ["primitive db ocf:heartbeat:Dummy"],
+  ...later: string[][]
+) {
+  const revisions = [lines, ...later].map((each, index) => {
+    const configuration = readConfiguration(each, { lb1: 1 });
+    return { version: { epoch: 0, number: index + 1 }, author: "root", time: 0, comment: "", configuration };
+  });
   const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions, activeResources }, NOW).state, NOW);
   const lastRun = () => context.effects.findLast((effect) => effect.kind === "run-operation") ?? assert.fail("no run");
   let callId = 0;
@@ -72,6 +79,16 @@ test("a stop gets the parameters of the start after a monitor has found the reso
   run(spec("start", OLD), OcfRc.ok);
   run(spec("monitor", OLD, 1000), OcfRc.notRunning);
   assert.deepEqual(run(spec("stop", NEW)).params, OLD);
+});
+
+test("the unmount of a deleted mount hangs up shells only if it has belonged to a set-up", () => {
+  const hangsUp = (meta: string) => {
+    const mount = `primitive db ocf:heartbeat:Filesystem params device=/dev/a directory=/srv ${meta}`;
+    const { run } = startExecutor([], [mount], ["primitive other ocf:heartbeat:Dummy"]);
+    run({ ...spec("start", OLD), agent: MOUNT_AGENT }, OcfRc.ok);
+    return run({ ...spec("stop", {}), agent: MOUNT_AGENT }).params.CRM_meta_hangs_up;
+  };
+  assert.deepEqual([hangsUp("meta crm-setup=service:db"), hangsUp("")], ["true", undefined]);
 });
 
 test("the stop of a deleted resource gets the parameters of its failed probe", () => {
