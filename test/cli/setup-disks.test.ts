@@ -26,6 +26,12 @@ test("--force accepts a doubt but no second mount, and only a new mount is teste
   assert.match(await cluster.crm(SET_UP), /already up to date/);
 });
 
+test("an unknown resource in --needs is reported once, although two constraints name it", AS_ROOT, async (context) => {
+  const cluster = await openCluster(context, FENCED);
+  const refusal = await cluster.crm(`${SET_UP} --needs volumes`, ExitCode.invalidConfiguration);
+  assert.equal(refusal.split("\n").filter((line) => line.includes("volumes")).length, 1, refusal);
+});
+
 test("a service fails over although the node that only votes has no disk", AS_ROOT, async (context) => {
   const cluster = await openCluster(context, FENCED);
   cluster.step("shared-disk missing lb1");
