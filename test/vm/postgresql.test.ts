@@ -21,6 +21,9 @@ import { inVmLab, SLOW_OPERATIONS, seconds, waitUntil } from "./support/in-vm-la
 const HOLDERS = ["lb1", "lb2"];
 const ADDRESS = "198.18.0.100";
 const UNSYNCED_FILE = `${DATA_DIRECTORY}/unsynced`;
+/** The guests have no udev, so these also maintain the link. */
+const DETACH_DISK = `echo 1 >/sys/block/vdc/device/../remove; rm ${SHARED_DISK}`;
+const ATTACH_DISK = `echo 1 >/sys/bus/pci/rescan; ln -s ../../vdc ${SHARED_DISK}; test -b ${SHARED_DISK}`;
 
 await inVmLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -88,6 +91,18 @@ await inVmLab(import.meta.url, () => {
     assert.deepEqual(lab().powerSwitch.history, []);
   });
 
+  test("a disk that is detached from its holder is unmounted there, and serves again after its return", async (context) => {
+    await waitUntilSettled();
+    await survive(context, "lb2", () => cluster.node("lb1").sh(DETACH_DISK));
+    await cluster.node("lb1").sh(ATTACH_DISK);
+    await cluster.admin.sh("crm --wait resource cleanup");
+    await waitUntil(cluster, "lb1 finds its disk", async () => {
+      return !(await cluster.admin.run("crm cluster health")).stdout.includes("does not exist");
+    });
+    await survive(context, "lb1", () => cluster.admin.sh("crm --yes resource move db lb1"));
+    assert.deepEqual(lab().powerSwitch.history, []);
+  });
+
   test("a power cut loses no commit, although it loses the page cache", async (context) => {
     await waitUntilSettled();
     await survive(context, "lb2", async () => {
@@ -112,7 +127,7 @@ await inVmLab(import.meta.url, () => {
     client.stop();
     await cluster.node("lb2").machine.close();
     await cluster.admin.sh("crm --yes --wait resource stop db");
-    assert.deepEqual(watch.mounts, ["lb1", "lb2", "lb1", "lb2", "lb1"]);
+    assert.deepEqual(watch.mounts, ["lb1", "lb2", "lb1", "lb2", "lb1", "lb2", "lb1"]);
     const superblock = await cluster.admin.sh(`dumpe2fs -h ${SHARED_DISK}`);
     assert.equal(Number(/^Mount count: +(\d+)$/m.exec(superblock)?.[1]), watch.mounts.length);
     await cluster.admin.sh(`e2fsck -fn ${SHARED_DISK}`);

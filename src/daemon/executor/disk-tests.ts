@@ -150,6 +150,10 @@ function lost(problem: string): ReadinessResult {
   return verdict(OcfRc.error, `${problem}: check this node's connection to the disk`);
 }
 
+export function misled({ path }: MountTest): ReadinessResult {
+  return lost(`${path} leads to another disk than the one that is mounted`);
+}
+
 function silent({ path }: MountTest): ReadinessResult {
   return lost(`${path} does not answer within ${TOOL_TIMEOUT_MS / 1000} s`);
 }

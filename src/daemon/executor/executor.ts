@@ -83,7 +83,7 @@ import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { AgentSbin } from "./agent-sbin.js";
 import type { AlertRunner } from "./alert-runner.js";
-import { DiskTests } from "./disk-tests.js";
+import { DiskTests, misled } from "./disk-tests.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent } from "./fence-agent.js";
 import { describeFenceAgent } from "./fence-agent-profiles.js";
@@ -91,6 +91,7 @@ import { runFenceTrial } from "./fence-trial.js";
 import { HandoverFiles, mayOwnHandoverData } from "./handover-files.js";
 import { HealthChecks } from "./health-checks.js";
 import { runInitScript } from "./init-script.js";
+import { MountedDevices } from "./mounted-devices.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
 import { operationScope } from "./operation-scope.js";
 import { toOutcome } from "./outcome.js";
@@ -176,6 +177,7 @@ export class Executor {
     async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
   );
   private readonly disks = new DiskTests((set) => void this.callbacks.writeAttributes?.(set, []).catch(() => false));
+  private readonly mounts: MountedDevices;
   private readonly startGuards: StartGuards;
   private readonly systemd: SystemdExecutor;
   private readonly runDirectory: string;
@@ -203,6 +205,7 @@ export class Executor {
     this.runDirectory = runDirectory;
     this.node = node;
     this.tools = tools;
+    this.mounts = new MountedDevices(this.directories.temporary, callbacks.warn);
     this.startGuards = new StartGuards(runDirectory, callbacks.warn);
     this.systemd = new SystemdExecutor(this.startGuards);
     this.handoverFiles = new HandoverFiles(this.directories.handoverData);
@@ -320,6 +323,8 @@ export class Executor {
     if (refusal) return { method: "none", ...toOutcome(refusal), exitReason: exitReason(refusal, 0) };
     if (!spec) return checkWholeNode(dirname(this.directories.persistent), await this.pathAudit.run(paths));
     if (!disk || !isInstalled(spec.agent)) return this.askAgent(spec);
+    // The test would publish the other file system as the service's, and every standby would be blamed.
+    if (disk.kind === "mount" && (await this.mounts.leadsToAnotherDisk(spec).catch(() => false))) return misled(disk);
     return this.disks.run(primitiveId(spec.resource), disk, () => this.askAgent(spec));
   }
 
@@ -526,7 +531,7 @@ export class Executor {
   private runByClass(spec: OperationRun): Promise<AgentResult> {
     switch (spec.agent.class) {
       case "ocf":
-        return this.runOcfAgent(spec);
+        return this.mounts.run(spec, (each) => this.runOcfAgent(each));
       case "stonith":
         return this.runDeviceOperation(spec);
       case "lsb":

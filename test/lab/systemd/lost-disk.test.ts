@@ -27,6 +27,13 @@ await inSystemdLab(
     const crm = (line: string) => on("lb1", `crm ${line} 2>&1 || true`);
     const point = (node: string, target: string) => on(node, `ln -sfn ${target} ${SHARED_DISK}`);
 
+    async function holders(): Promise<string[]> {
+      const found = await Promise.all(
+        ["lb1", "lb2"].map((node) => on(node, `! mountpoint -q /srv/data || echo ${node}`)),
+      );
+      return found.flatMap((text) => text.trim() || []);
+    }
+
     /** Returns the path on lb2 of a further disk. */
     async function addDisk(name: string, bytes: number, format = false): Promise<string> {
       const { device } = await lab().addSharedDisk(`${name}.img`, bytes);
@@ -87,13 +94,33 @@ await inSystemdLab(
         await eventually("a clean status", async () => assert.doesNotMatch(await crm("status"), DISK_PROBLEM));
       });
 
-      test("a holder without the device gets a warning, and can still be left", async () => {
+      test("a holder without the device gets a warning, and unmounts the disk when it is left", async () => {
         await point("lb1", "/dev/gone");
         assert.match(await crm("cluster health"), /on lb1: \S+ does not exist/);
-        await on("lb1", "crm --yes resource move store lb2 --pin");
-        await eventually("the mount on lb2", async () =>
-          assert.match(await on("lb2", "findmnt /srv/data || true"), /ext4/),
-        );
+        await on("lb1", "crm --yes --wait resource move store lb2 --pin");
+        assert.deepEqual(await holders(), ["lb2"]);
+      });
+
+      test("a probe finds the mount after a restart of the daemon, although the link leads to another disk", async () => {
+        await point("lb1", disk.device);
+        await on("lb1", "crm --yes configure property maintenance-mode=true");
+        await point("lb2", "/dev/other");
+        await on("lb2", "systemctl restart quorated");
+        await eventually("the refresh", async () => assert.doesNotMatch(await crm("--wait resource refresh"), /ERROR/));
+        await on("lb1", "crm --yes --wait configure property maintenance-mode=false");
+        assert.deepEqual(await holders(), ["lb2"]);
+        assert.match(await crm("cluster health"), /on lb2: \S+ leads to another disk than the one that is mounted/);
+        await on("lb1", "crm --yes --wait resource move store lb1 --pin");
+        assert.deepEqual(await holders(), ["lb1"]);
+      });
+
+      test("the removal of the set-up hangs up a shell in the directory", async () => {
+        const shell = "cd /srv/data; trap '' TERM; trap 'touch /lab/hung-up; exit' HUP; while :; do sleep 0.1; done";
+        await cluster.node("lb1").writeFile("/usr/local/sbin/shell", shell);
+        await on("lb1", "systemd-run --property=Type=exec sh /usr/local/sbin/shell");
+        await on("lb1", "crm --yes --wait setup remove store");
+        assert.deepEqual(await holders(), []);
+        await on("lb1", "test -e /lab/hung-up");
       });
     });
   },

@@ -34,6 +34,7 @@ const IN_MEMORY = [
   "daemon/executor/guard-files.ts",
   "daemon/executor/handover-files.ts",
   "daemon/executor/health-checks.ts",
+  "daemon/executor/mounted-devices.ts",
   "daemon/executor/shared-agent-state.ts",
   "daemon/executor/spare-run-space.ts",
   "daemon/executor/tool-process.ts",
