@@ -71,7 +71,10 @@ export class MountedDevices {
     }
     // This precedes the agent, because a start can fail after it has mounted the disk.
     if (current && current.number !== earlier?.number) this.remember(spec.resource, { ...current, link: device.path });
-    return runAgent(spec);
+    const result = await runAgent(spec);
+    // The link may have changed before the agent has looked at it.
+    if (!current || current.number === this.host.follow(device.path)?.number) return result;
+    return (await this.runOnEarlierDevice(spec, { ...current, link: device.path }, runAgent)) ?? result;
   }
 
   /** Returns whether the resource's link leads to another disk than the one that is mounted on its directory. */

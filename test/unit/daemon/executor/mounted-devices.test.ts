@@ -31,6 +31,7 @@ class Machine {
   mounts: MountEntry[] = [];
   isAttached = true;
   isBusy = false;
+  losesLinkInAgent = false;
   readonly warnings: string[] = [];
   private devices: MountedDevices;
 
@@ -59,6 +60,7 @@ class Machine {
   }
 
   private runAgent({ operation, params }: OperationSpec): AgentResult {
+    if (this.losesLinkInAgent) this.target = undefined;
     const path = params.device === LINK ? this.target?.path : params.device;
     const own = this.mounts.find(({ device, directory }) => device === path && directory === DIRECTORY);
     if (operation === "monitor") return syntheticResult(own ? OcfRc.ok : OcfRc.notRunning);
@@ -94,6 +96,14 @@ for (const [change, target] of [
     assert.deepEqual(machine.mounts, []);
     assert.equal(await machine.run("monitor"), OcfRc.notRunning);
   });
+
+test("a link that vanishes during the stop leaves no mount", async (context) => {
+  const machine = boot(context);
+  await machine.run("start");
+  machine.losesLinkInAgent = true;
+  assert.equal(await machine.run("stop"), OcfRc.ok);
+  assert.deepEqual(machine.mounts, []);
+});
 
 test("a disk that was mounted by hand is found without its link, also if the table has no number", async (context) => {
   const machine = boot(context);
