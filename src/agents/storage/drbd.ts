@@ -32,8 +32,7 @@ export async function readDrbdFacts(
   const commands = await run(["drbdadm", "--dry-run", "up", name]);
   if (commands.rc === NOT_FOUND) return { kind: "missing" };
   const dump = commands.rc === 0 ? await run(["drbdadm", "dump-xml", "all"]) : commands;
-  if (dump.rc !== 0)
-    return { kind: "missing", error: dump.stderr.replace(/\s+/g, " ").trim().slice(-MAX_ERROR_LENGTH) };
+  if (dump.rc !== 0) return { kind: "missing", error: summarizeError(dump.stderr) };
   const settings = parseDrbdSettings(commands.stdout, dump.stdout, name);
   const state = parseDrbdState((await run(drbdStateCommand(name))).stdout, name);
   const identify = (path: string) => deviceNumber(path) ?? path;
@@ -58,4 +57,13 @@ async function findDrbdBootUnit(name: string): Promise<string | undefined> {
   } finally {
     units.close();
   }
+}
+
+/** Returns drbdadm's message as part of a sentence. It looks for the kernel's module first, which it does not need here. */
+function summarizeError(stderr: string): string {
+  const own = stderr.replace(/^modinfo: .*$/gm, "");
+  return own
+    .replace(/\s+/g, " ")
+    .replace(/^ |[ .!]+$/g, "")
+    .slice(-MAX_ERROR_LENGTH);
 }

@@ -19,8 +19,8 @@ export function judgeDrbd(
   if (!drbd) return [];
   const { resource: name, newOn } = drbd;
   const configured = runners.filter((node) => facts.get(node)?.drbd?.kind === "configured");
-  const choice = `\`--nodes ${configured.length === MAX_NODES ? configured.join(",") : "NODE,NODE"}\``;
-  const alternative = runners.length > MAX_NODES ? `. If a node only votes, name the two others with ${choice}` : "";
+  const choice = `\`--nodes ${configured.length === MAX_NODES ? configured.join(" ") : "NODE NODE"}\``;
+  const alternative = runners.length > MAX_NODES ? `If a node only votes, name the two others with ${choice}. ` : "";
   const findings = runners.flatMap((node): DiskFinding[] => {
     const found = facts.get(node)?.drbd;
     if (!found) return [];
@@ -44,9 +44,9 @@ function objectToResource(name: string, facts: DrbdFacts, alternative: string): 
   if (facts.kind === "missing") {
     const [problem, remedy] =
       facts.error === undefined
-        ? ["DRBD is not installed", "Run `apt install drbd-utils`, or the like on another distribution"]
-        : [`drbdadm cannot read the resource ${name}: ${facts.error}`, "Define or correct it in /etc/drbd.d"];
-    return [{ kind: "drbd-missing", problem, remedy: remedy + alternative }];
+        ? ["DRBD is not installed", "run `apt install drbd-utils`, or the like on another distribution"]
+        : [`drbdadm cannot read the resource ${name}: ${facts.error}`, "define or correct it in /etc/drbd.d"];
+    return [{ kind: "drbd-missing", problem, remedy: `${alternative}To run it there, ${remedy}` }];
   }
   const objections = objectToSettings(name, facts.settings);
   if (facts.bootUnit)

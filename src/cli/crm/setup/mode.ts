@@ -203,7 +203,7 @@ export function describeMode(
       ],
       advice: [
         ...adviseFenceTests(state, configuration),
-        `To fail over without waiting for them, add a witness on a third machine: ${ADD_WITNESS}`,
+        `To fail over an address without waiting for fencing, add a witness on a third machine: ${ADD_WITNESS}`,
       ],
     };
   }

@@ -187,7 +187,9 @@ async function decide(
 /** Throws CommandError, with `lines`, if no mode accepts the impact. */
 function refuseIfFatal(impact: Impact, lines: readonly string[]): void {
   if (!impact.some((each) => each.kind === "broken-setup" && each.isFatal)) return;
-  throw unsafe([...lines, "nothing was changed; --force does not accept a mount that can destroy data"].join("\n"));
+  throw unsafe(
+    [...lines, "nothing was changed; this refusal protects your data, so --force does not override it"].join("\n"),
+  );
 }
 
 function changesSetup(changes: readonly Change[], { trials }: Prediction): boolean {

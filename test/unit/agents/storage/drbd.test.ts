@@ -39,7 +39,8 @@ const SOUND = { up: UP, dump: DUMP, state: CONNECTED, mounted: "/dev/drbd0", rc:
 function read(changes: Partial<typeof SOUND> = {}): Promise<DrbdFacts> {
   const { up, dump, state, mounted, rc, bootUnit } = { ...SOUND, ...changes };
   const outputs: Record<string, string> = { "--dry-run": up, "dump-xml": dump, events2: state };
-  const stderr = rc === 0 ? "" : "'r0' not defined in your config (for this host).";
+  const stderr =
+    rc === 0 ? "" : "modinfo: ERROR: Module drbd not found.\n'r0' not defined in your config (for this host).";
   return readDrbdFacts("r0", [mounted], {
     runTool: async ([, verb = ""]) => ({ rc, stdout: outputs[verb] ?? "", stderr, timedOut: false }),
     findDrbdBootUnit: async () => bootUnit || undefined,
@@ -92,8 +93,12 @@ for (const [changes, text, level] of CASES) {
 test("a third node is told to stay out, with or without DRBD", async () => {
   const sound = await read();
   for (const rc of [127, 1])
-    assert.match(String(judge([sound, sound, await read({ rc })])), /name the two others with `--nodes lb1,lb2`$/);
-  assert.match(String(judge([sound, sound, sound])), /only two nodes. Choose them with `--nodes NODE,NODE`$/);
+    assert.match(
+      String(judge([sound, sound, await read({ rc })])),
+      /name the two others with `--nodes lb1 lb2`\. To run it there/,
+    );
+  assert.match(String(judge([sound, sound, sound])), /only two nodes. Choose them with `--nodes NODE NODE`$/);
+  assert.match(String(judge([sound, sound, await read({ rc: 1 })])), /r0: 'r0' not defined .* host\)\. If a node/);
 });
 
 test("for a resource that the cluster already runs, only the device of a new mount counts", async () => {
