@@ -158,4 +158,14 @@ END`);
     await cluster.node("lb2").sh("drbdadm adjust r0");
     await waitForStatus(/Survives the loss of any one node/);
   });
+
+  test("the data can be mounted by hand after the removal", async () => {
+    await client.machine.cutPower();
+    const [removal, ...byHand] = section("Remove it");
+    await cluster.admin.sh(scriptOf(removal ?? assert.fail("the guide has no command")));
+    await cluster.waitUntilSettled(VM_TIMEOUT_MS);
+    await runSteps(byHand, machine);
+    const stored = await cluster.node("lb1").sh(`cat ${SHARE}/log`);
+    assert.ok(stored.split("\n").includes(log.writes.at(-1)?.record ?? assert.fail("the client has not written")));
+  });
 });
