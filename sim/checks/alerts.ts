@@ -11,7 +11,7 @@ import { type Arrival, Receiver } from "../world/receiver.js";
 import { runVerdictWorkers } from "../world/verdict-workers.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
-import { dependenciesOf, primitivesBelow } from "./documented-rules.js";
+import { dependenciesOf, primitivesBelow, waitingForDevice, writtenPrimitives } from "./documented-rules.js";
 import { Outages } from "./outages.js";
 import { checkRecovery } from "./recovery.js";
 import { Violation } from "./violation.js";
@@ -66,6 +66,7 @@ export class AlertWatch<State> {
       if (this.#outages.resources.some((id) => this.#outages.noticeableMs(id) > NOTICE_MS))
         return world.skip("all-clear", "a service cannot start");
       if (this.#isLastMessageLost()) return world.skip("all-clear", "a faulty disk has lost the last message");
+      if (this.#keepsDuplicate()) return world.skip("all-clear", "a resource runs twice, and waits for a fence device");
       if (world.now > deadline) this.#violate("no message says that the faults are over");
     }
   }
@@ -78,6 +79,16 @@ export class AlertWatch<State> {
     const last = this.#messages.at(-1);
     const hasOutage = last?.level === "critical" || countProblems(last, "critical") > 0;
     return !hasOutage && countProblems(last, "warning") <= this.#ownWarnings;
+  }
+
+  /** The cluster does not stop a resource that it could not start again, so the alarm stays true. */
+  #keepsDuplicate(): boolean {
+    return dcStates(this.world).some(({ revision: { configuration }, membership }) => {
+      const waiting = waitingForDevice({ configuration, membership });
+      return writtenPrimitives(configuration).some(
+        ({ id, isCloned }) => !isCloned && waiting.includes(id) && this.world.holders(id).length > 1,
+      );
+    });
   }
 
   #isLastMessageLost(): boolean {

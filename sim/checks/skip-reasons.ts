@@ -21,6 +21,7 @@ export const SKIP_REASONS = [
   "a paused machine may use the rest of its lease",
   "a resource has been unmanaged",
   "a resource is blocked",
+  "a resource runs twice, and waits for a fence device",
   "a resource serves although it has failed",
   "a resource waits for a fence device",
   "a service cannot start",
