@@ -42,9 +42,14 @@ function numberOf({ rdev }: BigIntStats): DeviceNumber {
   return `${(rdev >> 8n) & 0xfffn}:${(rdev & 0xffn) | ((rdev >> 12n) & 0xfff00n)}`;
 }
 
+/** Follows the links of a name outside /dev, in a process of its own because that could block. Throws if it hangs. */
+export async function resolveOutsideDev(name: string): Promise<string> {
+  return name.startsWith("/dev/") ? name : (await readTool(["realpath", "-m", "--", name])).trimEnd();
+}
+
 /** Returns the facts of a device. Throws if a program is missing or hangs, except that the content may be unreadable. */
 export async function readBlockDevice(name: string): Promise<DeviceFacts> {
-  const path = name.startsWith("/dev/") ? name : (await readTool(["realpath", "-m", "--", name])).trimEnd();
+  const path = await resolveOutsideDev(name);
   const stats = statDevice(path);
   if (!stats) return { kind: "missing" };
   const number = numberOf(stats);

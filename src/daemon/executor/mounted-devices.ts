@@ -11,7 +11,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { readIfPresent, replaceRunFile } from "../../agents/builtin/agent.js";
-import { deviceNumber } from "../../agents/storage/block-device.js";
+import { deviceNumber, resolveOutsideDev } from "../../agents/storage/block-device.js";
 import { listMounted } from "../../agents/storage/mount-tables.js";
 import { mountedDevice } from "../../core/cib/health/disk-tests.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
@@ -32,16 +32,17 @@ interface Sighting extends Device {
 }
 
 export interface DeviceHost {
-  /** Returns undefined if the link leads to no block device. */
-  readonly follow: (link: string) => Device | undefined;
+  /** Resolves with undefined if the link leads to no block device. Never rejects. */
+  readonly follow: (link: string) => Promise<Device | undefined>;
   readonly isAttached: (number: DeviceNumber) => boolean;
   readonly listMounted: () => Promise<readonly MountEntry[]>;
 }
 
 const REAL_HOST: DeviceHost = {
-  follow: (link) => {
-    const number = deviceNumber(link);
-    return number === undefined ? undefined : unlessThrown(() => ({ number, path: realpathSync(link) }));
+  follow: async (link) => {
+    const name = await resolveOutsideDev(link).catch(() => link);
+    const number = deviceNumber(name);
+    return number === undefined ? undefined : unlessThrown(() => ({ number, path: realpathSync(name) }));
   },
   isAttached: (number) => existsSync(`/sys/dev/block/${number}`),
   listMounted,
@@ -63,7 +64,7 @@ export class MountedDevices {
     const device = mountedDevice(spec);
     // Given a UUID or a label, the agent looks only at the directory.
     if (!device || device.isTag) return runAgent(spec);
-    const current = this.host.follow(device.path);
+    const current = await this.host.follow(device.path);
     const earlier = this.recall(spec.resource, device.path);
     if (earlier && earlier.number !== current?.number) {
       const result = await this.runOnEarlierDevice(spec, earlier, runAgent);
@@ -73,16 +74,16 @@ export class MountedDevices {
     if (current && current.number !== earlier?.number) this.remember(spec.resource, { ...current, link: device.path });
     const result = await runAgent(spec);
     // The link may have changed before the agent has looked at it.
-    if (!current || current.number === this.host.follow(device.path)?.number) return result;
+    if (!current || current.number === (await this.host.follow(device.path))?.number) return result;
     return (await this.runOnEarlierDevice(spec, { ...current, link: device.path }, runAgent)) ?? result;
   }
 
   /** Returns whether the resource's link leads to another disk than the one that is mounted on its directory. */
   async leadsToAnotherDisk(spec: OperationSpec): Promise<boolean> {
     const link = mountedDevice(spec)?.path ?? "";
-    const current = this.host.follow(link);
     const earlier = this.recall(spec.resource, link);
-    if (!current || !earlier || earlier.number === current.number) return false;
+    const current = earlier && (await this.host.follow(link));
+    if (!earlier || !current || earlier.number === current.number) return false;
     return (await this.mountsOf(earlier)).some(
       ({ directory }) => directory === resolve("/", spec.params.directory ?? ""),
     );

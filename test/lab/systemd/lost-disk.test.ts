@@ -122,6 +122,17 @@ await inSystemdLab(
         assert.deepEqual(await holders(), []);
         await on("lb1", "test -e /lab/hung-up");
       });
+
+      test("a disk is also unmounted without its link if that was outside /dev", async () => {
+        for (const node of ["lb1", "lb2"]) await on(node, `ln -s ${disk.device} /etc/data-disk`);
+        await cluster.configure(
+          "primitive data ocf:heartbeat:Filesystem params device=/etc/data-disk directory=/srv/data fstype=ext4",
+        );
+        await eventually("the mount", async () => assert.equal((await holders()).length, 1));
+        for (const node of ["lb1", "lb2"]) await on(node, "rm /etc/data-disk");
+        await on("lb1", "crm --yes --wait resource stop data");
+        assert.deepEqual(await holders(), []);
+      });
     });
   },
   { image: "storage" },

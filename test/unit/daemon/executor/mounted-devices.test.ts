@@ -53,7 +53,7 @@ class Machine {
 
   private startDaemon(): MountedDevices {
     return new MountedDevices(this.records, (warning) => this.warnings.push(warning), {
-      follow: (link) => (link === LINK ? this.target : undefined),
+      follow: async (link) => (link === LINK ? this.target : undefined),
       isAttached: () => this.isAttached,
       listMounted: async () => this.mounts,
     });
