@@ -10,28 +10,28 @@
  */
 const { isAscii } = require("node:buffer");
 const { existsSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
-const { dirname, join } = require("node:path");
+const { basename, dirname, join } = require("node:path");
 const { Script } = require("node:vm");
+const { cacheHeader, SplitBundle } = require("./split-bundle.js");
 
+/** The bundle of the commands. It always has a cache. */
+const SPLIT_BUNDLE = "crm.cjs";
 /**
- * The commands that people run most, the libraries that they always need, and the processes that would otherwise compile
- * the code of a failover while clients wait. A cache is twice its bundle's size.
+ * The processes that would otherwise compile the code of a failover while clients wait, and their libraries. A cache is
+ * twice its bundle's size.
  */
-const CACHED_BUNDLES = [
-  "crm.cjs",
-  "crm_mon.cjs",
-  "messages.cjs",
-  "protobuf.cjs",
-  "quorated.cjs",
-  "executor-worker.cjs",
-];
+const CACHED_BUNDLES = ["messages.cjs", "protobuf.cjs", "quorated.cjs", "executor-worker.cjs"];
 const PREFIX = "(function (exports, require, module, __filename, __dirname) {";
 const SUFFIX = "\n})";
 
 const loaded = new Map();
 
-/** Like `require`. If the bundle has a cache, the bundles that it requires are loaded in the same way. */
-function loadBundle(file) {
+/**
+ * Returns the exports of the bundle's entry point `module`. If the bundle has a cache, the bundles that it requires are
+ * loaded in the same way.
+ */
+function loadBundle(file, module) {
+  if (basename(file) === SPLIT_BUNDLE) return new SplitBundle(file).loadEntry(module);
   if (!existsSync(`${file}.cache`)) return require(file);
   return loadWithCache(file);
 }
@@ -50,17 +50,30 @@ function loadWithCache(file) {
 
 /** Writes the caches for the Node.js that runs this function. It changes V8's flags, so give it a process of its own. */
 function writeCaches(directory) {
-  const { setFlagsFromString } = require("node:v8");
   for (const file of CACHED_BUNDLES.map((name) => join(directory, name))) {
     const source = readSource(file);
-    // V8 normally compiles a function at its first call, and accepts a cache only with the flags that it was saved with.
-    setFlagsFromString("--no-lazy");
-    const script = new Script(source, { filename: file });
-    setFlagsFromString("--lazy");
-    const temporary = `${file}.cache.${process.pid}`;
-    writeFileSync(temporary, Buffer.concat([cacheHeader(source), script.createCachedData()]));
-    renameSync(temporary, `${file}.cache`);
+    const [data] = precompile(() => [new Script(source, { filename: file })]);
+    writeCache(file, Buffer.concat([cacheHeader(digestOf(source)), data]));
   }
+  const bundle = new SplitBundle(join(directory, SPLIT_BUNDLE));
+  const compileParts = () => bundle.index.offsets.slice(1).map((_, part) => bundle.compile(part));
+  writeCache(bundle.file, bundle.formatCache(precompile(compileParts)));
+}
+
+/** Returns the cached data of the scripts that `compile` returns, with all their functions. */
+function precompile(compile) {
+  const { setFlagsFromString } = require("node:v8");
+  // V8 normally compiles a function at its first call, and accepts a cache only with the flags that it was saved with.
+  setFlagsFromString("--no-lazy");
+  const scripts = compile();
+  setFlagsFromString("--lazy");
+  return scripts.map((script) => script.createCachedData());
+}
+
+function writeCache(bundle, content) {
+  const temporary = `${bundle}.cache.${process.pid}`;
+  writeFileSync(temporary, content);
+  renameSync(temporary, `${bundle}.cache`);
 }
 
 /** Returns the bundle as a function expression. Decoding UTF-8 takes several times as long as copying ASCII. */
@@ -72,14 +85,14 @@ function readSource(file) {
 function readCache(file, source) {
   if (!existsSync(`${file}.cache`)) return undefined;
   const cache = readFileSync(`${file}.cache`);
-  const header = cacheHeader(source);
+  const header = cacheHeader(digestOf(source));
   return header.equals(cache.subarray(0, header.length)) ? cache.subarray(header.length) : undefined;
 }
 
-/** A bundle ends with its digest. The padding aligns the data, which V8 would otherwise copy. */
-function cacheHeader(source) {
-  return Buffer.from(`${process.version} ${process.arch} ${source.slice(-80)}`.padEnd(128));
+/** A bundle ends with its digest. */
+function digestOf(source) {
+  return source.slice(-80);
 }
 
 if (require.main === module) writeCaches(process.argv[2]);
-module.exports = { loadBundle };
+module.exports = { SPLIT_BUNDLE, loadBundle };

@@ -70,7 +70,7 @@ async function runCommand(command, args = process.argv.slice(2), onLoaded = unde
   process.exitCode = EXIT_UNSETTLED_PROMISE;
   const { module, name } = COMMANDS[command];
   const bundle = currentBundle(command);
-  const exports = bundle ? loadBundle(bundle) : await import(join(ROOT, module));
+  const exports = bundle ? loadBundle(bundle, module) : await import(join(ROOT, module));
   onLoaded?.();
   process.exitCode = await exports[name](args);
 }

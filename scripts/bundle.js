@@ -10,34 +10,21 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { build, transformSync } from "esbuild";
+import { SPLIT_BUNDLE } from "../bin/code-cache.js";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
+import { buildSplitBundle } from "./split-bundle.js";
 
-/**
- * Pacemaker's smaller tools consist mostly of crm's modules, so they share its bundle. That keeps the build and the
- * package small. Agents reach the tools that they call often through the tool server.
- */
-const SHARED_BUNDLE = "crm";
+/** These consist mostly of the same modules, and must start fast. See split-bundle.js. */
 const SHARING = Object.keys(COMMANDS).filter((command) =>
-  /^(crm(?!_mon)|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker)/.test(command),
+  /^(crm|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker|tool-server)/.test(command),
 );
+const SHARED_BUNDLE = basename(SPLIT_BUNDLE, ".cjs");
 
 /** Returns the name of the command's bundle. Programs with the same module share a bundle too. */
 function bundleName(command) {
   if (SHARING.includes(command)) return SHARED_BUNDLE;
   return Object.keys(COMMANDS).find((other) => COMMANDS[other].module === COMMANDS[command].module);
 }
-
-const sharedEntry = {
-  name: "the entry point of the shared bundle",
-  setup({ onLoad, onResolve }) {
-    // With a dynamic import, a tool initializes only its own modules.
-    const exports = SHARING.map((each) => COMMANDS[each]).map(
-      ({ name, module }) => `export const ${name} = async (...args) => (await import("./${module}")).${name}(...args);`,
-    );
-    onResolve({ filter: /^shared:/ }, () => ({ path: SHARED_BUNDLE, namespace: "shared" }));
-    onLoad({ filter: /./, namespace: "shared" }, () => ({ contents: exports.join("\n"), resolveDir: ROOT }));
-  },
-};
 
 /** The optional dependencies of blessed for a widget that Quorate does not use. */
 const NOT_BUNDLED = ["term.js", "pty.js"];
@@ -118,23 +105,39 @@ const LIBRARIES = {
   "dbus-native": "dbus",
 };
 
-const separateLibraries = {
+const separateLibraries = (specifiers) => ({
   name: "libraries in their own bundles",
   setup({ onResolve }) {
-    onResolve({ filter: new RegExp(`^(${Object.keys(LIBRARIES).join("|")})$`) }, ({ path, kind }) =>
+    onResolve({ filter: new RegExp(`^(${specifiers.join("|")})$`) }, ({ path, kind }) =>
       kind === "entry-point" ? undefined : { path: `./${LIBRARIES[path]}.cjs`, external: true },
     );
   },
+});
+
+const ESBUILD_OPTIONS = {
+  absWorkingDir: ROOT,
+  write: false,
+  outdir: BUNDLES,
+  bundle: true,
+  platform: "node",
+  target: "node26",
+  metafile: true,
+  external: NOT_BUNDLED,
+  logLevel: "warning",
 };
 
 const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
-const { metafile, outputFiles } = await bundle();
-const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
+const [{ metafile, outputFiles }, shared] = await Promise.all([bundle(), bundleSharing()]);
+const bundleInputs = (name) =>
+  Object.keys(
+    (name === SHARED_BUNDLE ? shared.metafile : metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))]).inputs,
+  );
 const written = outputFiles.map(({ path, text }) => {
   const name = basename(path, ".js");
   return writeAtomically(`${name}.cjs`, withDigest(compact(name, text)));
 });
+written.push(writeAtomically(SPLIT_BUNDLE, shared.text));
 for (const file of TERMINAL_FILES) {
   written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
 }
@@ -154,7 +157,10 @@ for (const command of Object.keys(COMMANDS)) {
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
 execFileSync(process.execPath, [join(ROOT, "bin/code-cache.js"), BUNDLES], { stdio: "inherit" });
 const dashboard = await bundleDashboard();
-writeFileSync(join(ROOT, "dist/bundled-packages.json"), JSON.stringify(bundledPackages(metafile, dashboard.metafile)));
+writeFileSync(
+  join(ROOT, "dist/bundled-packages.json"),
+  JSON.stringify(bundledPackages(metafile, shared.metafile, dashboard.metafile)),
+);
 
 /** Returns the directories of the npm packages that the builds have read, for their licenses and the SBOM. */
 function bundledPackages(...metafiles) {
@@ -198,25 +204,26 @@ function bundleDashboard() {
 }
 
 function bundle() {
+  const programs = Object.keys(COMMANDS).filter((command) => !SHARING.includes(command));
   return build({
-    absWorkingDir: ROOT,
+    ...ESBUILD_OPTIONS,
     entryPoints: Object.fromEntries([
       ...Object.entries(LIBRARIES).map(([specifier, name]) => [name, specifier]),
-      ...Object.entries(COMMANDS).map(([command, { module }]) => [bundleName(command), module]),
-      [SHARED_BUNDLE, "shared:"],
+      ...programs.map((command) => [bundleName(command), COMMANDS[command].module]),
     ]),
-    write: false,
-    outdir: BUNDLES,
-    bundle: true,
-    platform: "node",
-    target: "node26",
     format: "cjs",
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
-    metafile: true,
-    plugins: [sharedEntry, nativeKoffi, lazyRe2, separateLibraries, omitChildProcess, blessedFiles, moduleUrls],
-    external: NOT_BUNDLED,
-    logLevel: "warning",
+    plugins: [nativeKoffi, lazyRe2, separateLibraries(Object.keys(LIBRARIES)), blessedFiles, moduleUrls],
+  });
+}
+
+function bundleSharing() {
+  const rareLibraries = Object.keys(LIBRARIES).filter((specifier) => !/^#messages|^protobufjs/.test(specifier));
+  return buildSplitBundle({
+    ...ESBUILD_OPTIONS,
+    entryPoints: [...new Set(SHARING.map((command) => COMMANDS[command].module))],
+    plugins: [nativeKoffi, separateLibraries(rareLibraries), omitChildProcess, moduleUrls],
   });
 }
 
@@ -225,7 +232,7 @@ function bundle() {
  */
 function trackedInputs(inputs) {
   const own = inputs.filter(
-    (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|native|shared):/.test(input),
+    (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|native):/.test(input),
   );
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];

@@ -16,6 +16,7 @@ if command -v shellcheck >/dev/null 2>&1; then
     case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash' | '# shellcheck shell='*) shellcheck -x "$file" ;; esac
   done
 fi
+perl -Mstrict -Mwarnings=FATAL,all -e 'eval join "", <> or die $@' bin/agent-call
 if command -v actionlint >/dev/null 2>&1; then actionlint; fi
 
 node --test dist/test/unit/project/purity.test.js

@@ -49,12 +49,23 @@ async function writeMessages() {
  */
 function defineLazily(code) {
   const definition = /^ {4}quorate\.(\w+) = \(function\(\) \{$(.*?)^ {4}\}\)\(\);$/gms;
-  if (!definition.test(code)) throw new Error("the output of pbjs does not define the types as expected");
-  return `${code.replace(definition, '    lazily(quorate, "$1", function() {$2    });')}
-function lazily(types, name, define) {
-    const get = () => Object.defineProperty(types, name, { value: define() })[name];
-    Object.defineProperty(types, name, { get, configurable: true, enumerable: true });
-}`;
+  const definitions = [...code.matchAll(definition)].map(([, name, body]) => `    ${name}() {${body}    },`);
+  const namespace = "const quorate = {};";
+  if (definitions.length === 0 || !code.includes(namespace))
+    throw new Error("the output of pbjs does not define the types as expected");
+  return `${code.replace(definition, "").replace(namespace, "const quorate = Object.create(new Proxy({}, { get }));")}
+function get(_, name, types) {
+    if (!Object.hasOwn(definitions, name)) return undefined;
+    return Object.defineProperty(types, name, { value: define(name) })[name];
+}
+
+function define(name) {
+    return definitions[name]();
+}
+
+const definitions = {
+${definitions.join("\n")}
+};`;
 }
 
 async function writeEnumsAndTypes() {
@@ -73,7 +84,7 @@ async function writeEnumsAndTypes() {
   write("messages.d.ts", [
     'import type { Reader, Writer } from "protobufjs";',
     "export interface GeneratedMessage {",
-    "  encode(message: object, writer?: Writer): Writer;",
+    "  encode(message: object, writer?: Writer, depth?: number): Writer;",
     "  decode(input: Reader | Uint8Array): object;",
     "}",
     "export const quorate: {",

@@ -3,12 +3,11 @@
  * bundle is evaluated again for each run, so nothing that one command keeps in a module reaches the next.
  */
 import { randomUUID } from "node:crypto";
-import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { Readable } from "node:stream";
-import { compileFunction } from "node:vm";
 import type { Clock } from "../../../src/cli/common/clock.js";
 import { COMMANDS, currentBundle, END_OF_OUTPUT, ROOT } from "./commands.js";
 
@@ -27,6 +26,14 @@ export interface CommandRequest {
 
 type Module = Record<string, (argv: readonly string[], clock?: Clock) => Promise<number>>;
 
+interface Bundle {
+  loadEntry(path: string): Module;
+}
+
+const { SplitBundle } = createRequire(import.meta.url)(join(ROOT, "bin/split-bundle.js")) as {
+  readonly SplitBundle: new (file: string) => Bundle;
+};
+const bundles = new Map<string, Bundle>();
 const loaders = new Map<string, () => Module | Promise<Module>>();
 
 /** Asks the test to let time pass in the cluster behind `socket`. It answers with the milliseconds that have passed. */
@@ -90,13 +97,9 @@ async function run(tool: string, argv: readonly string[]): Promise<number> {
 function createLoader(tool: string, modulePath: string): () => Module | Promise<Module> {
   const bundle = currentBundle(tool);
   if (!bundle) return () => import(join(ROOT, modulePath));
-  const parameters = ["exports", "module", "require", "__dirname"];
-  const evaluate = compileFunction(readFileSync(bundle, "utf8"), parameters, { filename: bundle });
-  return () => {
-    const module = { exports: {} };
-    evaluate(module.exports, module, createRequire(bundle), dirname(bundle));
-    return module.exports;
-  };
+  const opened = bundles.get(bundle) ?? new SplitBundle(bundle);
+  bundles.set(bundle, opened);
+  return () => opened.loadEntry(modulePath);
 }
 
 /** Runs a command with a variable set, as `NAME=VALUE command` does in a shell. */

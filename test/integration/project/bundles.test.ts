@@ -104,6 +104,23 @@ test("a command loads a library from its bundle until the library changes", (con
   assert.equal(fixture.run("crm").stdout, "second");
 });
 
+test("a command loads a shared module only when it uses it, and keeps its code during an upgrade", (context) => {
+  const fixture = createProject(context);
+  fixture.write("dist/src/core/word.js", `console.log("loaded");\n${wordModule("first")}`);
+  fixture.write(
+    "dist/src/cli/crm-mon/main.js",
+    `import { rmSync } from "node:fs";
+    import { word } from "../../core/word.js";
+    export async function crmMon([directory]) {
+      console.log("started");
+      rmSync(directory, { recursive: true });
+      console.log(word);
+    }`,
+  );
+  fixture.bundle();
+  assert.equal(fixture.run("crm_mon", fixture.at("dist")).stdout, "started\nloaded\nfirst");
+});
+
 test("a rebuild replaces the bundle and leaves no extra files", (context) => {
   const fixture = createProject(context);
   fixture.bundle();
@@ -164,7 +181,9 @@ test("a bundled module keeps its URL, and stack traces keep function names", (co
   fixture.bundle();
   const { status, stderr } = fixture.run("crm_mon", "fail");
   assert.equal(status, 1);
-  assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\/main\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
+  assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\/main\.js\n {4}at \S*crmMon \(\S*\/crm\.cjs:/);
+  const line = Number(/crm\.cjs:(\d+)/.exec(stderr)?.[1]);
+  assert.match(readFileSync(fixture.at("dist/bundles/crm.cjs"), "utf8").split("\n")[line - 1] ?? "", /throw new Error/);
 });
 
 test("the real commands import only the types of the status schemas, because zod is slow to load", () => {
@@ -172,5 +191,5 @@ test("the real commands import only the types of the status schemas, because zod
     /status\/(json-schema|overview\/schema|incidents\/incident)\.js/.test(
       readFileSync(join(root, "dist/bundles", `${command}.cjs.inputs`), "utf8"),
     );
-  assert.deepEqual(["crm", "crm_mon", "quorate-web"].filter(hasSchemas), ["quorate-web"]);
+  assert.deepEqual(["crm", "quorate-web"].filter(hasSchemas), ["quorate-web"]);
 });
