@@ -5,6 +5,7 @@ import { failureAttributeResource } from "../../core/cib/operations/failure-attr
 import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { hasStandby, STANDBY_COMMENT } from "../../core/cib/standby.js";
 import type { NodeName } from "../../core/model/names.js";
+import { memoize } from "../../core/model/records.js";
 import type { NodeView } from "../../core/resources/scheduler/current.js";
 import type { BaseStatusModel } from "../model.js";
 
@@ -31,9 +32,14 @@ export function userAttributes(node: NodeName, model: BaseStatusModel): Values {
 
 /** Returns a node's transient and permanent attributes, omitting built-in ones such as `#uname`. */
 export function nodeAttributes(node: NodeName, { view }: BaseStatusModel): Values {
-  const attributes = view.settings.nodesByName.get(node)?.attributes ?? {};
-  return Object.fromEntries(Object.entries(attributes).filter(([name]) => !name.startsWith("#")));
+  return withoutBuiltIns(view.settings.nodesByName.get(node)?.attributes ?? {});
 }
+
+/** Each backend and server asks for the attributes, and their parsers cache by identity. */
+const withoutBuiltIns = memoize(
+  (attributes: Values): Values =>
+    Object.fromEntries(Object.entries(attributes).filter(([name]) => !name.startsWith("#"))),
+);
 
 /** Returns the comment of the node's standby. Undefined if there is none, or if the reader may not see it. */
 export function standbyComment(node: NodeName, model: BaseStatusModel): string | undefined {

@@ -7,7 +7,7 @@
  */
 
 import type { Millis } from "../../model/duration.js";
-import { type ResourceId, sortedKeys } from "../../model/names.js";
+import { type ResourceId, sortedNames } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 import { isBackendName } from "./backend-expectations.js";
@@ -42,8 +42,7 @@ export const BACKEND_TRENDS = ["up", "down", "changing", "backup"] as const;
 export type BackendTrend = (typeof BACKEND_TRENDS)[number];
 
 export const backendsIn = memoize((attributes: Values): readonly BackendCounts[] =>
-  sortedKeys(attributes).flatMap((key) => {
-    if (!key.startsWith(UP_PREFIX)) return [];
+  sortedNames(Object.keys(attributes).filter((key) => key.startsWith(UP_PREFIX))).flatMap((key) => {
     const id = key.slice(UP_PREFIX.length);
     const up = parseCount(attributes[key]);
     const down = parseCount(attributes[DOWN_PREFIX + id]);

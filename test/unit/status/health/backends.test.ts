@@ -157,3 +157,15 @@ test("an expectation for an unknown backend is a warning while the proxy reports
   assert.equal(warningFor({ db: "up" }), undefined);
   assert.equal(warningFor({}), undefined);
 });
+
+test("the attributes of a node are read as often for many servers as for few", () => {
+  const countReads = (backendCount: number) => {
+    const model = modelOf("", Object.fromEntries(Array.from({ length: backendCount }, (_, n) => [`b${n}`, "up up"])));
+    const node = model.view.settings.nodesByName.get("lb1") ?? assert.fail();
+    let reads = 0;
+    Object.defineProperty(node.attributes, "counted", { enumerable: true, get: () => String(++reads) });
+    assert.equal(serverRows(model).length, 2 * backendCount);
+    return reads;
+  };
+  assert.equal(countReads(20), countReads(1));
+});
