@@ -94,6 +94,12 @@ export function parseFileConfiguration(text: string, file: string, given: Config
       const tokenFile = setup.provider?.tokenFile;
       if (tokenFile?.startsWith("/") === false) throw new SetupOptionError("token-file", "must be an absolute path");
       const plan = applySetup(configuration, setup);
+      // Validation reports the new objects at the entry that created them.
+      for (const section of ["resources", "constraints"] as const)
+        for (const { id } of new Set<{ id: string }>(plan.configuration[section]).difference(
+          new Set<unknown>(configuration[section]),
+        ))
+          if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
       configuration = plan.configuration;
       setups.push(setup);
       if (tokenFile !== undefined) {
@@ -106,10 +112,6 @@ export function parseFileConfiguration(text: string, file: string, given: Config
       else if (error instanceof SetupConflict) document.report(path, error.message);
       else throw error;
     }
-    // Validation reports the new objects at the entry that created them.
-    for (const section of ["resources", "constraints"] as const)
-      for (const { id } of configuration[section])
-        if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
   }
   const defaults = findDefaults(configuration, written?.configuration ?? EMPTY_CONFIGURATION, setups);
   const fence = readFenceEntries(document, configuration, context, sourceMap);

@@ -18,7 +18,14 @@ import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import { withUpdatedCheckRules } from "../../core/cib/setups/check-rules.js";
 import { formatSetupOwner, SETUP_META } from "../../core/cib/setups/setup-owner.js";
-import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups/setups.js";
+import {
+  addressesOf,
+  findSetup,
+  preferenceId,
+  readOneSetup,
+  type StoredSetup,
+  setupOf,
+} from "../../core/cib/setups/setups.js";
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
@@ -40,7 +47,7 @@ export class SetupConflict extends Error {}
  * rule overrides an option.
  */
 export function applySetup(current: Configuration, setup: Setup): SetupPlan {
-  const stored = findSetup(current, setup.name);
+  const stored = readOneSetup(current, setup.name);
   if (stored) refuseCopies(stored);
   const existing = stored?.resources ?? [];
   const { resources, constraints, ...parts } = buildObjects(stored ? withStoredUsers(setup, stored) : setup, current);
@@ -67,7 +74,8 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   };
   const [missing] = parts.checks.flatMap((check) => describeMissingStrict(configuration, check) ?? []);
   if (missing) throw new SetupConflict(missing);
-  return { configuration: withUpdatedCheckRules(current, configuration), ...parts };
+  const ownSetup = (each: Configuration) => [readOneSetup(each, setup.name) ?? []].flat();
+  return { configuration: withUpdatedCheckRules(current, configuration, ownSetup), ...parts };
 }
 
 /**
