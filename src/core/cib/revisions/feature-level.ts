@@ -4,6 +4,8 @@
  * Level 1 is the format of the first release. A later release that adds a field or an option appends an entry to
  * `FEATURES`, with the next level. core/node/peers/compatibility.ts uses the levels during a rolling upgrade.
  */
+
+import { getOwn, isObject, memoize } from "../../model/records.js";
 export const BASE_FEATURE_LEVEL = 1;
 
 /** From this level, a DC stores who answers a check. */
@@ -17,7 +19,7 @@ export interface Feature {
   /** Shown in error messages. */
   readonly name: string;
   /**
-   * Keys that lead from the root of a revision to the new field. `*` matches one key or array index, `**` any number.
+   * Keys that lead from the root of a revision to the new field. `*` matches one key or array index, one `**` any number.
    * A new kind of request has the path `["request", KIND]`.
    */
   readonly path: readonly string[];
@@ -75,16 +77,25 @@ export function supportedLevel(features: readonly Feature[] = FEATURES): number 
 
 /** Returns the highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
 export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
-  return features.findLast(({ path, except }) => hasValueAt(revision, path, except));
+  return features.findLast((feature) => hasValueAt(revision, feature, 0));
 }
 
-function hasValueAt(value: unknown, path: readonly string[], except: RegExp | undefined): boolean {
-  const [key, ...rest] = path;
+function hasValueAt(value: unknown, feature: Feature, depth: number): boolean {
+  const { path, except } = feature;
+  const key = path[depth];
   if (key === undefined) return value !== undefined && !(except && (typeof value !== "string" || except.test(value)));
-  if (typeof value !== "object" || value === null) return false;
-  if (key === "**")
-    return hasValueAt(value, rest, except) || Object.values(value).some((child) => hasValueAt(child, path, except));
-  return Object.entries(value).some(
-    ([name, child]) => (key === "*" || key === name) && hasValueAt(child, rest, except),
-  );
+  if (!isObject(value)) return false;
+  if (key === "*") return Object.values(value).some((child) => hasValueAt(child, feature, depth + 1));
+  if (key !== "**") return hasValueAt(getOwn(value, key), feature, depth + 1);
+  const search = () =>
+    hasValueAt(value, feature, depth + 1) || Object.values(value).some((child) => hasValueAt(child, feature, depth));
+  if (!Array.isArray(value) || value.length < LONG_LIST) return search();
+  const results = resultsFor(value);
+  const found = results.get(feature) ?? search();
+  results.set(feature, found);
+  return found;
 }
+
+/** Most changes keep the lists of resources and constraints, so a long list is searched only once for each feature. */
+const LONG_LIST = 16;
+const resultsFor = memoize((_list: object) => new Map<Feature, boolean>());
