@@ -1,5 +1,6 @@
 /** The last incidents, for `crm why`. The cluster has often recovered by the time that somebody asks. */
 
+import type { JournalEntry } from "../../../core/journal/entry.js";
 import { truncate } from "../../../core/journal/truncation.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { FOLLOW_UP_MS } from "../../../status/incidents/grouping.js";
@@ -15,14 +16,17 @@ import type { Detail } from "./why-detail.js";
 
 const DAY_MS: Millis = 86_400_000;
 
-/** Returns the incidents of the last day that were not routine, oldest first. */
-export async function readRecentIncidents(session: Session, now: number, scope?: IncidentScope): Promise<Incident[]> {
+export async function readJournalIfPermitted(session: Session): Promise<readonly JournalEntry[]> {
   if (!session.isLive) return [];
-  const journal = await readJournal(session).catch((error) => {
+  return readJournal(session).catch((error) => {
     // A user who may not read the journal still gets the rest of the answer.
     if (error instanceof CommandError) return [];
     throw error;
   });
+}
+
+/** Returns the incidents of the last day that were not routine, oldest first. */
+export function recentIncidents(journal: readonly JournalEntry[], now: number, scope?: IncidentScope): Incident[] {
   return findIncidents(journal, scope)
     .filter(({ severity, time }) => severity !== "info" && now - time <= DAY_MS)
     .reverse();

@@ -15,7 +15,7 @@ import { failedActions } from "../../../status/resources/history.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { rollbackCommand } from "../file/paths.js";
-import { readRecentIncidents } from "./recent-incidents.js";
+import { readJournalIfPermitted, recentIncidents } from "./recent-incidents.js";
 
 /** A change that breaks a running service is expected to show within this time. */
 const EFFECT_DELAY_MS: Millis = 120_000;
@@ -42,7 +42,7 @@ export async function suspectLines(
   if (!suspect) return [];
   const { author, time } = suspect.kind === "files" ? suspect : suspect.after;
   if (!hasFailedAction(model, ids)) {
-    const incidents = await readRecentIncidents(session, now, scope);
+    const incidents = recentIncidents(await readJournalIfPermitted(session), now, scope);
     const current = incidents.find(({ outage }) => outage && outage.state !== "ended");
     if (current && isLossOfNodes(current) && model.view.nodes.some(({ online }) => !online)) return [];
     const start = problemTime ?? current?.time;

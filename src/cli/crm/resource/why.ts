@@ -26,7 +26,7 @@ import {
 } from "../../../core/resources/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/resources/scheduler/pipeline.js";
 import { standbyNotes } from "../../../status/cluster/nodes.js";
-import { assessmentOf } from "../../../status/health/assessment.js";
+import { type Assessment, assessmentOf, assessmentWithoutScheduler } from "../../../status/health/assessment.js";
 import { suggestPrimaryCheck } from "../../../status/health/checks.js";
 import { listFaults } from "../../../status/health/faults.js";
 import type { IncidentScope } from "../../../status/incidents/scope.js";
@@ -46,20 +46,23 @@ import { rowOf } from "../../../status/problems/texts.js";
 import { describeWithheldRetry } from "../../../status/problems/withheld-retries.js";
 import { failureBans } from "../../../status/resources/history.js";
 import { maintenanceNotes } from "../../../status/resources/maintenance.js";
+import { mapConcurrently } from "../../common/concurrency.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { definitionOf, primitivesIn } from "../../operations/object-names.js";
 import { refreshComparisons } from "../../operations/readiness.js";
 import type { Session } from "../../operations/session.js";
 import { excerptLines, readExcerpts } from "./excerpts.js";
 import { type Observation, observeFromNetwork } from "./reachability.js";
-import { incidentLines, readRecentIncidents } from "./recent-incidents.js";
+import { incidentLines, readJournalIfPermitted, recentIncidents } from "./recent-incidents.js";
 import { standbyLines } from "./standby-lines.js";
 import { adviseOnStartPeriod } from "./start-period-advice.js";
 import { suspectLines } from "./suspect.js";
 import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
 
-/** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
+/** Bounds the time of `crm why` without a name, which reads the logs of one service after another. */
 const MAX_SERVICES = 20;
+/** Keeps the open requests below the limit of a connection. */
+const MAX_PROBES = 10;
 
 /** The state of the service, the placement and the missing votes say more about these than their lines. */
 const EXPLAINED_KINDS: readonly ProblemKind[] = [
@@ -96,35 +99,41 @@ export async function explainService(
   node?: NodeName,
   parts: readonly ResourceId[] = [],
 ): Promise<Answer> {
-  const model = await withFreshComparisons(
-    session,
-    current,
-    (each) => findSubject(each, resource, node, parts).services,
-  );
+  const first = buildStatusModel(current, Date.now());
+  const seen = servicesOf(assessmentWithoutScheduler(first), ownIds(current, resource, parts));
+  const [model, observations, journal] = await Promise.all([
+    withFreshComparisons(session, first, seen),
+    node ? [] : observeUnlessDown(session, first, seen),
+    node ? [] : readJournalIfPermitted(session),
+  ]);
   const { state } = model;
   const subject = findSubject(model, resource, node, parts);
-  const incidents = node ? [] : await readRecentIncidents(session, model.now, incidentScope(state, subject));
+  const incidents = recentIncidents(journal, model.now, incidentScope(state, subject));
   const problems = otherProblems(model, subject);
   const absent = model.view.nodes.filter(({ online }) => !online).map(({ name }) => name);
   const ofAbsent = problems.filter((each) => each.subject?.kind === "node" && absent.includes(each.subject.id));
   const others = problems.filter((each) => !ofAbsent.includes(each));
-  const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state), others);
+  const answer = await explainSubject(session, model, subject, observations, await scheduleCurrentState(state), others);
   const absentLines = ofAbsent.length > 0 ? ["Absent nodes:", ...ofAbsent.map(problemItem)] : [];
   const absences = state.quorate ? absentLines : missingVotesLines(state);
   return (detail) => [...answer(detail), standbyNotes(model), absences, incidentLines(incidents, model.now, detail)];
 }
 
-/** Returns the model after the standbys have been compared again. The answer about an outage does not wait for that. */
-async function withFreshComparisons(
-  session: Session,
-  state: ClusterState,
-  servicesOf: (model: StatusModel) => readonly ServiceAssessment[],
-): Promise<StatusModel> {
-  const model = buildStatusModel(state, Date.now());
-  const services = servicesOf(model);
+/**
+ * Returns the model after the standbys have been compared again, with its assessment. The answer about an outage does not
+ * wait for the comparison.
+ */
+async function withFreshComparisons(session: Session, model: StatusModel, services: Assessment): Promise<StatusModel> {
   const isCompared = services.some(({ id }) => comparedServices(model.view).has(id));
   if (!session.isLive || !isCompared || services.some(hasOutage)) return model;
-  return buildStatusModel(await refreshComparisons(session), Date.now());
+  const fresh = buildStatusModel(await refreshComparisons(session), Date.now());
+  // The nodes are still trying the addresses, so the simulations cost no time here.
+  assessmentOf(fresh);
+  return fresh;
+}
+
+async function observeUnlessDown(session: Session, model: StatusModel, services: Assessment): Promise<Observation[]> {
+  return services.some(hasOutage) ? [] : observeFromNetwork(session, model, services);
 }
 
 function incidentScope({ revision }: ClusterState, { ids, services }: Subject): IncidentScope {
@@ -181,7 +190,8 @@ export async function explainAllServices(
   current: ClusterState,
   format: (answer: Answer, name: string) => string[],
 ): Promise<void> {
-  const model = await withFreshComparisons(session, current, assessmentOf);
+  const first = buildStatusModel(current, Date.now());
+  const model = await withFreshComparisons(session, first, assessmentWithoutScheduler(first));
   const { state } = model;
   const subjects = listSubjects(model);
   const broken = subjects.filter(hasProblem);
@@ -195,11 +205,19 @@ export async function explainAllServices(
       broken.flatMap(({ ids }) => ids),
     ),
   );
-  const incidents = incidentLines(await readRecentIncidents(session, model.now), model.now, FULL_DETAIL);
+  const incidents = incidentLines(
+    recentIncidents(await readJournalIfPermitted(session), model.now),
+    model.now,
+    FULL_DETAIL,
+  );
   if (incidents.length > 0) session.print(["", ...incidents]);
   const run = broken.length > 0 ? await scheduleCurrentState(state) : undefined;
-  for (const subject of ordered.slice(0, MAX_SERVICES)) {
-    const answer = await explainSubject(session, model, subject, hasProblem(subject) ? run : undefined);
+  const examined = await mapConcurrently(ordered.slice(0, MAX_SERVICES), MAX_PROBES, async (subject) => ({
+    subject,
+    observations: await observeUnlessDown(session, model, subject.services),
+  }));
+  for (const { subject, observations } of examined) {
+    const answer = await explainSubject(session, model, subject, observations, hasProblem(subject) ? run : undefined);
     session.print(["", ...format(answer, subject.resource)]);
   }
   if (ordered.length > MAX_SERVICES)
@@ -231,15 +249,23 @@ function findSubject(
 ): Subject {
   const { state } = model;
   const otherParts = setupParts.filter((id) => id !== resource);
-  const primitives = [resource, ...otherParts].flatMap((id) => primitivesIn(state, id));
-  const own = [primitiveId(resource), ...primitives.map(({ id }) => id)];
-  const services = assessmentOf(model).filter(({ parts }) => parts.some(({ id }) => own.includes(id)));
+  const own = ownIds(state, resource, otherParts);
+  const services = servicesOf(assessmentOf(model), own);
   const parts = [...own, ...services.flatMap((service) => service.parts.map(({ id }) => id))];
   const checks = listChecks(state.revision.configuration).filter(({ dependents }) =>
     dependents.some((dependent) => parts.includes(dependent.resource)),
   );
   const ids = [...parts, ...checks.map(({ id }) => id)];
   return { resource, otherParts, node, services, ids, findings: findingsOf(model, ids, node) };
+}
+
+function ownIds(state: ClusterState, resource: ResourceId, otherParts: readonly ResourceId[]): ResourceId[] {
+  const primitives = [resource, ...otherParts].flatMap((id) => primitivesIn(state, id));
+  return [primitiveId(resource), ...primitives.map(({ id }) => id)];
+}
+
+function servicesOf(assessment: Assessment, primitives: readonly ResourceId[]): Assessment {
+  return assessment.filter(({ parts }) => parts.some(({ id }) => primitives.includes(id)));
 }
 
 function hasProblem({ services, findings }: Subject): boolean {
@@ -270,12 +296,14 @@ async function explainSubject(
   session: Session,
   model: StatusModel,
   subject: Subject,
+  fromNetwork: readonly Observation[],
   run: SchedulerRun | undefined,
   others: readonly ProblemLine[] = [],
 ): Promise<Answer> {
   const { state } = model;
   const { node, services, ids, findings } = subject;
-  const observations = node || services.some(hasOutage) ? [] : await observeFromNetwork(session, model, services);
+  // An outage may have begun since the test.
+  const observations = services.some(hasOutage) ? [] : fromNetwork;
   const suspects = observations.flatMap((each) => (each.kind === "problem" && each.suspect) || []);
   const observed = (kind: Observation["kind"]) => [
     ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
