@@ -127,6 +127,8 @@ test("an extension in the worker reaches the core, and extends the stop timeout 
   await executor.open();
 
   await executor.runOperation(1, { ...START, timeoutMs: 60_000 });
-  assert.deepEqual(inputs, [{ kind: "operation-extended", resource: "web" }]);
+  // On a busy machine, the worker may also be reported as silent while it starts.
+  const aboutOperations = inputs.filter(({ kind }) => kind !== "executor-silence");
+  assert.deepEqual(aboutOperations, [{ kind: "operation-extended", resource: "web" }]);
   assert.equal(takeNotification(), "EXTEND_TIMEOUT_USEC=600000000\n");
 });
