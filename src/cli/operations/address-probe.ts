@@ -48,7 +48,7 @@ import type { SessionServices } from "./session-services.js";
 /** The node that is asked may be the one that hangs. */
 const TIMEOUT_MS: Millis = 6000;
 /** Keeps the open requests below the limit of a connection. */
-const MAX_ROUNDS = 16;
+const MAX_ROUNDS = 30;
 
 export interface ProbeRound {
   readonly plan: ProbePlan;

@@ -89,6 +89,9 @@ function warnOfUnmonitored(session: Session, state: ClusterState, servers: reado
 /** Returns what these resources are waiting for. Neither a drain nor work on other resources delays a set-up. */
 function describeOwnWork(watch: Watch, state: PolledState, ids: readonly ResourceId[]): string | undefined {
   if (state.dc === undefined) return describeActivity(state);
+  // The verdict runs the scheduler, which would take the CPU from the operations that the DC has named.
+  const activity = state.work.operations && describeOwnActivity(state, ids, "ignore");
+  if (activity) return activity;
   const verdict = firstVerdict(judgeEachService({ ...watch, awaitsOperations: true }, state, Date.now()), ["pending"]);
   if (verdict.kind === "pending") return verdict.reason;
   return describeOwnActivity(state, ids, "ignore") ?? describeTimingChange(state);

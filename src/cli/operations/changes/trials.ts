@@ -13,8 +13,8 @@ import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
 import type { SessionServices } from "../session-services.js";
 
-/** The trial of an address mostly waits for a conflict. A node accepts this many trials from each of several commands. */
-const MAX_TRIALS_PER_NODE = 8;
+/** The trial of an address mostly waits for a conflict. A node accepts this many trials from each of two commands. */
+const MAX_TRIALS_PER_NODE = 16;
 /** Keeps the open requests below the limit of a connection. */
 const MAX_TRIALS = 48;
 

@@ -18,8 +18,8 @@ function trialsOn(node: string): Trial[] {
 }
 
 for (const [nodes, expectedPeak] of [
-  [1, 8],
-  [3, 24],
+  [1, 16],
+  [2, 32],
   [16, 48],
 ] as const) {
   test(`${nodes} nodes run ${expectedPeak} trials at once, and a slow trial delays no other`, async () => {
