@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { statSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { dirname, join } from "node:path";
+import type { StateScope } from "../core/client/state-scope.js";
 import { errorMessage, unlessThrown } from "../core/model/invariant.js";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
@@ -84,8 +85,8 @@ export class ClusterClient {
    * Makes one attempt (submit.ts adds retries) and resolves with the response, which may be a refusal. Rejects only
    * with NotConnected. Closes the connection if no response arrives within `timeoutMs`.
    */
-  request(request: Request, timeoutMs?: number): Promise<Response> {
-    const response = this.sendAndWait((id) => ({ kind: "request", id, request }));
+  request(request: Request, timeoutMs?: number, scope?: StateScope): Promise<Response> {
+    const response = this.sendAndWait((id) => ({ kind: "request", id, request, ...(scope && { scope }) }));
     if (timeoutMs === undefined) return response;
     const timer = setTimeout(
       () => this.disconnect(`the daemon at ${this.path} did not respond within ${timeoutMs} ms`),

@@ -1,6 +1,7 @@
 /** The frames of peer connections (proto/peer.proto) and client connections (proto/ipc.proto). */
+import type { StateScope } from "../core/client/state-scope.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import { bytes, count, name, optional, text, union } from "./codec.js";
+import { bytes, count, list, name, optional, text, union } from "./codec.js";
 import { request, response } from "./codecs/client-api.js";
 import { clusterState } from "./codecs/cluster-state.js";
 
@@ -46,7 +47,7 @@ export const SCHEDULER_INPUT_DIRECTORY = "decisions";
 
 export type ClientFrame =
   | ({ readonly kind: "hello" } & ProtocolVersion)
-  | { readonly kind: "request"; readonly id: number; readonly request: Request }
+  | { readonly kind: "request"; readonly id: number; readonly request: Request; readonly scope?: StateScope }
   | { readonly kind: "watch"; readonly id: number }
   /** Answered with a random join token, which is valid only after a `create-token` request has recorded it. */
   | { readonly kind: "generate-token"; readonly id: number };
@@ -74,9 +75,16 @@ export const peerFrame = union<PeerFrame>({
   goodbye: { reason: text },
 });
 
+const stateScope = union<StateScope>({
+  nodes: {},
+  configuration: {},
+  attributes: { names: list(text) },
+  locations: { names: list(text) },
+});
+
 export const clientFrame = union<ClientFrame>({
   hello: { major: count, minor: count },
-  request: { id: count, request },
+  request: { id: count, request, scope: optional(stateScope) },
   watch: { id: count },
   "generate-token": { id: count },
 });

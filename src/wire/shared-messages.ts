@@ -7,6 +7,8 @@
  */
 import protobuf from "protobufjs/minimal.js";
 import type { GeneratedMessage } from "#messages";
+import { memoize } from "../core/model/records.js";
+import type { Codec } from "./codec.js";
 
 /** Returns the decoded message. The generated code of an enclosing message passes the length of this one. */
 type Decode = (reader: protobuf.Reader | Uint8Array, length?: number) => object;
@@ -54,4 +56,17 @@ export function shareMessages(type: GeneratedMessage): void {
     encodings.set(message, encoding);
     return writer.raw(Buffer.from(encoding.bytes, "latin1"));
   };
+}
+
+/** A message whose bytes are known. */
+class Encoded {
+  constructor(readonly bytes: Uint8Array) {}
+}
+
+/** Returns a codec that encodes each immutable value only once. `type` is the generated type of the codec's messages. */
+export function encodedOnce<T extends object>(type: GeneratedMessage, codec: Codec<T>): Codec<T> {
+  const { encode } = type;
+  type.encode = (message, writer = protobuf.Writer.create(), ...rest) =>
+    message instanceof Encoded ? writer.raw(message.bytes) : encode(message, writer, ...rest);
+  return { ...codec, toWire: memoize((value: T) => new Encoded(encode(codec.toWire(value) as object).finish())) };
 }

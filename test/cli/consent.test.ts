@@ -11,6 +11,7 @@ group site fs app
 primitive db ocf:test:Stateful
 clone dbs db meta promotable=true
 location only-two dbs role=Promoted -inf: lb3
+location not-closed site rule -inf: room eq closed
 node lb1 attributes standby=on
 node lb3 attributes standby=on`);
 
@@ -41,6 +42,12 @@ test("a command that asks for the outage needs no consent", async () => {
     assert.match(output, /no node will take over/, line);
     assert.doesNotMatch(output, /--yes/, line);
   }
+});
+
+test("a tool predicts the change of an attribute that a rule reads", async () => {
+  assert.match(await run("crm_attribute -N lb2 -n room -v closed"), /no node will take over/);
+  await run("crm_attribute -N lb2 -n room -D");
+  assert.equal(await run("crm_attribute -N lb2 -n colour -v closed"), "");
 });
 
 test("Pacemaker's tools only warn", async () => {

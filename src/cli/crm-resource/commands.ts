@@ -39,8 +39,12 @@ export const COMMANDS = {
       invocation.options.get("get-parameter") ?? "",
     );
   },
-  locate: async (invocation) =>
-    queries.locateResource(await invocation.session.state(), invocation.resource, invocation.options.has("quiet")),
+  locate: async ({ session, resource, options }) =>
+    queries.locateResource(
+      await session.state({ kind: "locations", names: [resource] }),
+      resource,
+      options.has("quiet"),
+    ),
   constraints: (invocation) => showConstraints(invocation, invocation.options.has("recursive")),
   stack: (invocation) => showConstraints(invocation, true),
   why: async (invocation) => {

@@ -19,6 +19,7 @@ import {
   type SecretValues,
 } from "../../core/cib/revisions/revision.js";
 import { addSecrets } from "../../core/cib/secrets/secret-values.js";
+import type { StateScope } from "../../core/client/state-scope.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { ChangeStands, CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -39,7 +40,7 @@ export interface Confirmation {
 
 /** The part of a session that pending changes need. */
 interface ClusterAccess {
-  state(): Promise<ClusterState>;
+  state(scope?: StateScope): Promise<ClusterState>;
   request(request: Request): Promise<string>;
 }
 
@@ -62,15 +63,15 @@ export class PendingChanges {
   constructor(private readonly cluster: ClusterAccess) {}
 
   /** Returns the cluster state with the pending changes applied. */
-  async state(): Promise<ClusterState> {
-    const state = this.base ?? (await this.cluster.state());
+  async state(scope?: StateScope): Promise<ClusterState> {
+    const state = this.base ?? (await this.cluster.state(scope));
     const { configuration = state.revision.configuration, applied } = this;
     return { ...state, revision: { ...state.revision, configuration, ...(applied && { applied }) } };
   }
 
   /** Returns the configuration without the pending changes. */
   async before(): Promise<Configuration> {
-    return (this.base ?? (await this.cluster.state())).revision.configuration;
+    return (this.base ?? (await this.cluster.state({ kind: "configuration" }))).revision.configuration;
   }
 
   /**

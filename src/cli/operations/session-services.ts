@@ -1,6 +1,7 @@
 /** The part of a `Session` that the code below it uses: the path of a change, and waiting. `Session` documents it. */
 
 import type { Impact } from "../../core/change/consequence.js";
+import type { StateScope } from "../../core/client/state-scope.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Activity } from "../../core/protocol/activity.js";
 import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
@@ -69,7 +70,7 @@ export interface SessionServices {
   warnOnce(text: string): void;
   confirm(question: string, notice?: readonly string[]): Promise<boolean>;
   state(): Promise<ClusterState>;
-  liveState(): Promise<ClusterState>;
+  liveState(scope?: StateScope): Promise<ClusterState>;
   recentState(): Promise<ClusterState>;
   activity(): Promise<Activity>;
   journal(limit?: number): Promise<readonly JournalEntry[]>;

@@ -10,9 +10,11 @@
 import type { ClusterClient } from "../../client/cluster-client.js";
 import type { Change } from "../../core/change/change.js";
 import type { Impact } from "../../core/change/consequence.js";
+import { mayReadAttribute } from "../../core/cib/interpreted-attributes.js";
 import type { JoinTokenInfo } from "../../core/cib/membership/credentials.js";
 import { NO_REVISION } from "../../core/cib/revisions/history.js";
-import type { Revision } from "../../core/cib/revisions/revision.js";
+import type { Revision, RevisionVersion } from "../../core/cib/revisions/revision.js";
+import type { StateScope } from "../../core/client/state-scope.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { errorMessage } from "../../core/model/invariant.js";
@@ -69,8 +71,9 @@ export interface CommandContext {
 export class Session implements SessionServices {
   private client: ClusterClient | undefined;
   private changed = false;
-  /** The revision that this session read last. */
+  /** The whole revision that this session read last. */
   private lastRevision: Revision | undefined;
+  private lastVersion: RevisionVersion | undefined;
   /** The state that this session read last, unless it has written since. */
   private lastRead: { readonly state: ClusterState; readonly atMs: number } | undefined;
   private readonly approved = new WeakSet<Change>();
@@ -175,14 +178,14 @@ export class Session implements SessionServices {
     if (this.file !== undefined) throw needsLiveCluster();
   }
 
-  /** Returns the state of the selected CIB. */
-  async state(): Promise<ClusterState> {
-    return (await this.backend()).state();
+  /** Returns the state of the selected CIB. With `scope`, the rest may be missing, so no change may be derived from it. */
+  async state(scope?: StateScope): Promise<ClusterState> {
+    return (await this.backend()).state(scope);
   }
 
   /** Returns the state of the cluster or of CIB_file, ignoring an active shadow CIB. */
-  async liveState(): Promise<ClusterState> {
-    return (await this.liveBackend()).state();
+  async liveState(scope?: StateScope): Promise<ClusterState> {
+    return (await this.liveBackend()).state(scope);
   }
 
   /** Returns the same as `liveState`, but avoids a round trip if the state has just been read. */
@@ -279,7 +282,8 @@ export class Session implements SessionServices {
     explained: readonly string[] = [],
   ): Promise<void> {
     if (this.options.isQuery) throw new Error("a command that is listed as a query tried to make a change");
-    const mayHaveImpact = isLive && changes.some((change) => this.isPredicted(change));
+    const predicted = isLive ? changes.filter((change) => this.isPredicted(change)) : [];
+    const mayHaveImpact = predicted.length > 0 && !(await this.onlyStoreAttributes(predicted));
     if (mayHaveImpact || confirmation || this.options.dryRun) {
       const { review } = await import("./changes/review.js");
       const impact = await review(this, { changes, isLive, confirmation, reported: this.impact, explained });
@@ -307,6 +311,17 @@ export class Session implements SessionServices {
     if (this.environment.OCF_RESOURCE_INSTANCE !== undefined) return false;
     if (change.kind !== "set-status-attributes") return true;
     return [...Object.keys(change.set), ...change.remove].some((name) => name === "standby" || name === "maintenance");
+  }
+
+  /** Returns whether a tool only changes node attributes that the cluster does not read. A prediction would find nothing. */
+  private async onlyStoreAttributes(changes: readonly Change[]): Promise<boolean> {
+    const edits = changes.flatMap((each) =>
+      each.kind === "edit" && each.edit.kind === "node-attribute" ? each.edit : [],
+    );
+    if (!this.options.isTool || edits.length < changes.length) return false;
+    const names = edits.flatMap(({ set, remove }) => [...Object.keys(set), ...remove]);
+    const state = await this.liveState({ kind: "attributes", names }).catch(ignoring());
+    return state !== undefined && !names.some((name) => mayReadAttribute(state.revision.configuration, name));
   }
 
   /** Throws RequestError if the cluster would refuse the request. Changes nothing. */
@@ -462,7 +477,7 @@ export class Session implements SessionServices {
       return this.fileBackend;
     }
     return new LiveCib({
-      state: async () => (await this.query({ kind: "get-state" }, "state", "the cluster state")).state,
+      state: async (scope) => (await this.query({ kind: "get-state" }, "state", "the cluster state", scope)).state,
       request: async (request) => {
         const response = await this.exchange(request);
         this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
@@ -479,26 +494,32 @@ export class Session implements SessionServices {
   }
 
   /** Returns the response, which must be of this kind. `subject` names it in the error. */
-  private async query<Kind extends Response["kind"]>(request: Request, kind: Kind, subject: string) {
-    const response = await this.exchange(request);
+  private async query<Kind extends Response["kind"]>(
+    request: Request,
+    kind: Kind,
+    subject: string,
+    scope?: StateScope,
+  ) {
+    const response = await this.exchange(request, scope);
     if (response.kind === kind) return response as ResponseOf<Kind>;
     throw commandFailed(`unexpected response from the daemon: expected ${subject}`);
   }
 
-  private async exchange(request: Request): Promise<Response> {
+  private async exchange(request: Request, scope?: StateScope): Promise<Response> {
     this.refuseFile();
     if (this.needsApproval(request)) await this.review([request], true);
     await this.contents.sendFor(request);
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
-    if (!this.lastRevision && REQUEST_CLASSES[request.kind] === "revision")
-      await this.liveState().catch(() => undefined);
-    const { version } = this.lastRevision ?? NO_REVISION;
-    const response = withKnownRevision(await submit(() => this.connect(), request, version), this.lastRevision);
-    if (response.kind !== "activity")
-      this.lastRead = response.kind === "state" ? { state: response.state, atMs: performance.now() } : undefined;
+    if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
+      await this.liveState({ kind: "nodes" }).catch(() => undefined);
+    const received = await submit(() => this.connect(), request, this.lastVersion ?? NO_REVISION.version, scope);
+    const response = scope ? received : withKnownRevision(received, this.lastRevision);
+    const whole = response.kind === "state" && !scope ? response.state : undefined;
+    if (response.kind !== "activity") this.lastRead = whole && { state: whole, atMs: performance.now() };
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
-    if (response.kind === "state") this.lastRevision = response.state.revision;
+    if (response.kind === "state") this.lastVersion = response.state.revision.version;
+    this.lastRevision = whole?.revision ?? this.lastRevision;
     if (this.options.debug) {
       const elapsedMs = (performance.now() - startMs).toFixed(1);
       this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${elapsedMs} ms`);

@@ -151,7 +151,7 @@ export async function targetNode(options: ParsedOptions, session: Session, state
   const agentNode = session.environment.OCF_RESKEY_CRM_meta_on_node;
   const name = options.get("node") ?? agentNode;
   if (name !== undefined && name === agentNode) return name;
-  const { self, membership } = state ?? (await session.state());
+  const { self, membership } = state ?? (await session.state({ kind: "nodes" }));
   if (name === undefined || Object.hasOwn(membership.nodes, name)) return name ?? self;
   return Object.keys(membership.nodes).find((node) => node.toLowerCase() === name.toLowerCase()) ?? name;
 }

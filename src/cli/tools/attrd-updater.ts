@@ -83,7 +83,7 @@ function readDelayMs(options: ParsedOptions): number {
 }
 
 async function query(options: ParsedOptions, name: string, session: Session): Promise<CommandOutput> {
-  const state = await session.state();
+  const state = await session.state({ kind: "nodes" });
   const valueOn = (host: string) =>
     readAttribute(state, host, name, "reboot") ?? readAttribute(state, host, privateAttributeName(name), "reboot");
   const nodesWithValue = sortedKeys(state.membership.nodes).filter((host) => valueOn(host) !== undefined);

@@ -143,7 +143,7 @@ function promotionScoreAttribute(resource: string, environment: Environment): st
 
 async function query(options: ParsedOptions, target: AttributeTarget, session: Session): Promise<CommandOutput> {
   const { scope, pattern } = target;
-  const state = await session.state();
+  const state = await session.state({ kind: "nodes" });
   const values = await valuesIn(options, scope, session, state);
   const names = pattern ? sortedKeys(values).filter((name) => pattern.test(name)) : [target.name];
   const attributes = names.flatMap((name) => {

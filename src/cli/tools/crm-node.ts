@@ -43,7 +43,7 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   }
   // Many agents ask for the name in every operation, which must not depend on the daemon's response.
   const agentNode = command === "name" && session.environment.OCF_RESKEY_CRM_meta_on_node;
-  session.print(agentNode ? [agentNode] : queryLines(command, options, await session.state()));
+  session.print(agentNode ? [agentNode] : queryLines(command, options, await session.state({ kind: "nodes" })));
   return ExitCode.ok;
 }
 

@@ -34,7 +34,7 @@ export const crmStandby = defineTool({
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = lastCommand(options, ["query", "update", "delete"]) ?? "query";
   const lifetimes = selectedLifetimes(options);
-  const state = await session.state();
+  const state = await session.state(command === "query" ? { kind: "nodes" } : undefined);
   const node = requireNode(state, await targetNode(options, session, state));
   if (command === "query") {
     const effectiveLifetime = lifetimes.find(

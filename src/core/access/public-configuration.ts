@@ -23,8 +23,8 @@ import { listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import { parseDownReason } from "../cib/health/server-attributes.js";
 import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
+import { isInterpretedAttribute } from "../cib/interpreted-attributes.js";
 import { parseRequestPhase, STOP_ATTRIBUTE } from "../cib/node-stops.js";
-import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { mapSets } from "../cib/options/attribute-sets.js";
 import {
   CLONE_META,
@@ -72,10 +72,7 @@ const resourceMeta: ValueFilter = (values) => ({
 });
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
-/** Node attributes that the scheduler or the status display interprets. */
-const INTERPRETED_ATTRIBUTE =
-  /^(?:(?:standby|standby-drain|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|backup|disabled|unused|changed|interval)|held-connections|drain-deadline|stop-limit|resumable-stop|unloaded-files)\.)/;
-/** The values that mean something there. Agents can store any text under those names. */
+/** The values that mean something in an interpreted attribute. Agents can store any text under those names. */
 const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
 const KEYWORD =
   /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable|(?:in)?valid|not-validated)$/i;
@@ -110,8 +107,7 @@ export const publicAttributes = memoize((configuration: Configuration): ValueFil
     if (compared.has(name) && !name.startsWith("#")) return true;
     if (name.startsWith("servers.")) return isServerReport(value);
     if (name === STOP_ATTRIBUTE) return parseRequestPhase(value) !== undefined;
-    const isInterpreted = compared.has(name) || INTERPRETED_ATTRIBUTE.test(name) || failureAttributeResource(name);
-    return Boolean(isInterpreted) && (NUMBERS.test(value) || KEYWORD.test(value));
+    return (compared.has(name) || isInterpretedAttribute(name)) && (NUMBERS.test(value) || KEYWORD.test(value));
   });
   return (values) => filter(withoutUnloadedPaths(values));
 });

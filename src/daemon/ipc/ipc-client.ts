@@ -8,6 +8,7 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { StateScope } from "../../core/client/state-scope.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { type ClientFrame, checkProtocolVersion, type ServerFrame } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
@@ -30,7 +31,7 @@ export interface ClientEvents {
   readonly authenticate: () => Caller | Promise<Caller>;
   /** Called when a request is denied because the socket is read-only. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
-  readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
+  readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request, scope?: StateScope) => void;
   /** Called when the client requests a join token. */
   readonly onInvite: (client: IpcClient, id: number, caller: Caller) => void;
   /** Returns the state to send to a subscriber, or undefined if it may not see any. */
@@ -185,7 +186,7 @@ export class IpcClient {
     else if (this.identity === undefined) this.disconnect("expected a hello as the first frame");
     else if (decoded.value.kind === "watch") this.watch(decoded.value.id);
     else if (decoded.value.kind === "generate-token") this.invite(decoded.value.id, this.identity);
-    else this.handleRequest(decoded.value.id, this.identity, decoded.value.request);
+    else this.handleRequest(this.identity, decoded.value);
   }
 
   private handleHello(hello: Extract<ClientFrame, { kind: "hello" }>): void {
@@ -214,14 +215,14 @@ export class IpcClient {
     this.reader.setLimit(limitsFor(this.readOnly, this.identity).frameBytes);
   }
 
-  private handleRequest(id: number, caller: Caller, request: Request): void {
+  private handleRequest(caller: Caller, { id, request, scope }: Extract<ClientFrame, { kind: "request" }>): void {
     const rejection = this.checkRequest(id, caller, request);
     if (rejection) {
       this.write({ kind: "response", id, response: rejection });
       return;
     }
     this.openRequests.add(id);
-    this.events.onRequest(this, id, caller, request);
+    this.events.onRequest(this, id, caller, request, scope);
   }
 
   private checkRequest(id: number, caller: Caller, request: Request): Response | undefined {

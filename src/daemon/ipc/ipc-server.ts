@@ -13,6 +13,7 @@ import type { Server, Socket } from "node:net";
 import { PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revisions/revision.js";
+import { narrowState, type StateScope } from "../../core/client/state-scope.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl, type AccessDecision } from "./access-control.js";
@@ -119,7 +120,7 @@ export class IpcServer {
         return { ...caller, isUnderPacemakerAcls };
       },
       onRefused: (caller, request, message) => this.recordDenial(caller, request, message),
-      onRequest: (requester, id, caller, request) => this.handleRequest(requester, id, caller, request),
+      onRequest: (...args) => this.handleRequest(...args),
       onInvite: async (requester, id, caller) => {
         const denial = this.access.authorizeInvite(caller);
         requester.answer(id, denial ?? { kind: "done", message: await this.host.invite(caller.name) });
@@ -156,7 +157,7 @@ export class IpcServer {
   }
 
   /** Checks quota and permissions, then forwards the request to the node. */
-  private handleRequest(client: IpcClient, id: number, caller: Caller, request: Request): void {
+  private handleRequest(client: IpcClient, id: number, caller: Caller, request: Request, scope?: StateScope): void {
     const quota = this.clients.get(client);
     if (!quota) return;
     const excess = findExcess(quota, request);
@@ -178,7 +179,7 @@ export class IpcServer {
       quota.openRequests -= 1;
       if (!this.clients.has(client)) return;
       const reply = message !== undefined && response.kind === "done" ? { ...response, message } : response;
-      const answer = () => client.answer(id, this.filterResponse(client, reply));
+      const answer = () => client.answer(id, withinScope(this.filterResponse(client, reply), scope));
       if (reply.kind === "history") quota.addBulkJob(client, this.sendHistory(client, id, reply.revisions));
       else if (isQuery) quota.userQueue.add(client, answer);
       else answer();
@@ -231,6 +232,11 @@ export class IpcServer {
     if (filtered.kind === "refused") client.disconnect(filtered.message);
     return filtered.kind === "state" ? filtered.state : undefined;
   }
+}
+
+/** The response must be filtered first. Otherwise the choice of the part could reveal a hidden value. */
+function withinScope(response: Response, scope: StateScope | undefined): Response {
+  return scope && response.kind === "state" ? { ...response, state: narrowState(response.state, scope) } : response;
 }
 
 /** Describes the limit that the request exceeds, if any. */

@@ -1,6 +1,7 @@
 /** Codecs for the cluster state that clients display (proto/cluster-state.proto). */
 
 import * as enums from "#enums";
+import { quorate } from "#messages";
 import type { LinkStatus } from "../../core/cluster/links/links.js";
 import type { FaultReport } from "../../core/cluster/membership/faults.js";
 import {
@@ -13,6 +14,7 @@ import {
   type WitnessStatus,
 } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, publicText, record, text } from "../codec.js";
+import { encodedOnce } from "../shared-messages.js";
 import { view } from "./common.js";
 import { deletion } from "./deletion.js";
 import { membershipConfig } from "./membership-config.js";
@@ -33,9 +35,10 @@ export const clusterState = record<ClusterState>({
   quorate: flag,
   quorumNote: publicText,
   fileTokenMs: optional(number),
-  revision,
+  // These two make up nearly all of a state, and clients ask more often than they change.
+  revision: encodedOnce(quorate.Revision, revision),
   deletions: optionalItems(list(deletion)),
-  status: clusterStatus,
+  status: encodedOnce(quorate.ClusterStatus, clusterStatus),
   activity: text,
   keyRotation: optional(record({ waitingFor: list(text) })),
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),

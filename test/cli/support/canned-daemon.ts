@@ -6,6 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { narrowState } from "../../../src/core/client/state-scope.js";
 import { plannedActivity } from "../../../src/core/protocol/activity.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { ClientFrame } from "../../../src/wire/frames.js";
@@ -100,8 +101,9 @@ function respond(
       if (["check-readiness", "compare-standbys", "read-node-file"].includes(request.kind) || request.validateOnly)
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("") });
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
+      const shown = frame.scope ? narrowState(state, frame.scope) : state;
       const response =
-        frame.request.kind === "get-state" ? { kind: "state" as const, state } : responder(frame.request);
+        frame.request.kind === "get-state" ? { kind: "state" as const, state: shown } : responder(frame.request);
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
     }
   }

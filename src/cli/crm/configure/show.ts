@@ -100,8 +100,8 @@ async function configurationText(
   const format = args.find((word) => word === "yaml" || word === "xml");
   const globs = args.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
   const filters = args.filter((word) => word !== format && !word.startsWith("obscure:"));
-  const state = await session.pendingChanges.state();
-  const ids = selectObjects(filters, state, await session.pendingChanges.before());
+  const state = await session.pendingChanges.state({ kind: "configuration" });
+  const ids = filters.length > 0 ? selectObjects(filters, state, await session.pendingChanges.before()) : undefined;
   const isMasked = (name: string) =>
     (secrets === "masked" && isSecretName(name)) || globs.some((glob) => glob.test(name));
   return formatConfiguration(obscureSecrets(state.revision.configuration, isMasked), state, format, ids);

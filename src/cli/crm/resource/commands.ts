@@ -200,7 +200,7 @@ async function showScores({ session }: Invocation): Promise<void> {
 }
 
 async function status({ args, session }: Invocation, part: SetupPart): Promise<void> {
-  const state = await session.state();
+  const state = await session.state(args.length > 0 ? { kind: "locations", names: args } : undefined);
   const model = buildStatusModel(state, Date.now());
   if (args.length === 0) {
     const lines = resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true });

@@ -1,5 +1,6 @@
 /** The interface through which all commands read and change a CIB: the live cluster's, a shadow CIB or a file. */
 import type { RevisionVersion } from "../../../core/cib/revisions/revision.js";
+import type { StateScope } from "../../../core/client/state-scope.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { CommandError } from "../../common/command-error.js";
@@ -13,7 +14,8 @@ export interface CibXml {
 
 /** Every method throws CommandError on failure, and has then changed nothing. */
 export interface CibBackend {
-  state(): Promise<ClusterState>;
+  /** The result may lack what is outside `scope`. */
+  state(scope?: StateScope): Promise<ClusterState>;
   /** Executes a request and returns its message. Only the live cluster accepts every kind. */
   request(request: Request): Promise<string>;
   readXml(): Promise<CibXml>;

@@ -1,6 +1,7 @@
 /** The CIB of the running cluster. Agents call tools often, so the XML code is loaded on demand. */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion, isSameVersion } from "../../../core/cib/revisions/revision.js";
+import type { StateScope } from "../../../core/client/state-scope.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../../core/protocol/client-api.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { CommandError } from "../../common/command-error.js";
@@ -8,7 +9,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { CibBackend, CibXml } from "./backend.js";
 
 interface Connection {
-  state(): Promise<ClusterState>;
+  state(scope?: StateScope): Promise<ClusterState>;
   request(request: Request): Promise<string>;
   /** Returns `after` with its legacy options translated. Throws CommandError if it has new errors. */
   validate(before: ClusterState, after: Configuration): Promise<Configuration>;
@@ -17,8 +18,8 @@ interface Connection {
 export class LiveCib implements CibBackend {
   constructor(private readonly connection: Connection) {}
 
-  state(): Promise<ClusterState> {
-    return this.connection.state();
+  state(scope?: StateScope): Promise<ClusterState> {
+    return this.connection.state(scope);
   }
 
   request(request: Request): Promise<string> {

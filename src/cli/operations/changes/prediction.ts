@@ -40,7 +40,7 @@ import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { withActivity } from "../activity.js";
-import { refreshComparisons, stateWithFreshReadiness } from "../readiness.js";
+import { refreshComparisons, refreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { type DiskReport, refusedDisks, testDisks } from "./disks.js";
 import { runTrials } from "./trials.js";
@@ -129,8 +129,9 @@ async function predict(
     // The previous command of a script may still be starting something that this change relies on.
     if (isUnplannedStop && (await withActivity(session, state)).work.text)
       await waitUntilQuiet(session, ({ work }) => work.text || undefined, SETTLE_TIMEOUT_MS).catch(ignoring());
-    state = await stateWithFreshReadiness(session);
-    if (addressMoves(viewOf(initial), impact).length > 0) state = await refreshComparisons(session);
+    await refreshReadiness(session);
+    const movesAddress = addressMoves(viewOf(initial), impact).length > 0;
+    state = await (movesAddress ? refreshComparisons(session) : session.liveState());
     if (!deepEqual(state, initial)) impact = predictImpact(state, changes, [], Date.now());
   }
   const changed = applyChanges(state, changes, Date.now());

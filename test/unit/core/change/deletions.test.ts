@@ -7,7 +7,7 @@ import { Scenario } from "../../../../sim/scenario/scenario.js";
 import { withConfiguration } from "../../../../src/core/change/change.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 import { forecast } from "../../../../src/core/health/forecast/forecast.js";
-import { clusterState } from "../../../../src/wire/codecs/cluster-state.js";
+import { serverFrameCodec } from "../../../../src/wire/message-codecs.js";
 
 const POWER = "primitive power stonith:fence_sim";
 const PRIMITIVES = [POWER, "primitive fs ocf:test:Dummy", "primitive db ocf:test:Dummy op stop timeout=120s"];
@@ -35,7 +35,9 @@ test("a node reports what a client needs to predict the stops after an earlier c
   const reported = world.stateOf("n2");
   assert.ok(reported);
 
-  const state = clusterState.fromWire(clusterState.toWire(reported));
+  const frame = serverFrameCodec.decode(serverFrameCodec.encode({ kind: "state", id: 1, state: reported }));
+  assert.ok(frame.ok && frame.value.kind === "state");
+  const { state } = frame.value;
   const { actions } = forecast(withConfiguration(state, read(POWER)), [], state.revision.time);
   const stops = actions.filter((action) => action.kind === "resource").filter(({ operation }) => operation === "stop");
   assert.deepEqual(
