@@ -3,11 +3,11 @@
  *
  * For each command, dist/bundles gets a manifest, COMMAND.json, that names its bundle. BUNDLE.inputs has the bundle's
  * inputs and build time. The packages ship only that directory, so bundles must not load anything from node_modules or
- * dist/src. Our own code is not minified, so stack traces are readable without a source map.
+ * dist/src. Our own functions keep their names, so stack traces are readable without a source map.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { build, transformSync } from "esbuild";
 import { SPLIT_BUNDLE } from "../bin/code-cache.js";
@@ -172,15 +172,16 @@ function bundledPackages(...metafiles) {
 }
 
 /**
- * Returns the bundle's text, minified if it is a library, because V8 keeps all source code in memory. Libraries keep
- * the names of their functions, except for the generated codecs.
+ * Returns the bundle's text, minified if it consists mostly of libraries, because V8 keeps all source code in memory.
+ * Functions keep their names, except in the generated codecs.
  */
 function compact(name, text) {
-  if (!Object.values(LIBRARIES).includes(name)) return text;
+  if (![...Object.values(LIBRARIES), "quorate-web"].includes(name)) return text;
   const minifyIdentifiers = name === LIBRARIES["#messages"];
   // Node.js prints the whole line of an uncaught error.
   const options = { minifyWhitespace: true, minifySyntax: true, minifyIdentifiers, lineLimit: 200, target: "node26" };
-  return transformSync(text, options).code;
+  // One character outside ASCII in a comment would double the size. The packages have the licenses in a file.
+  return transformSync(text, { ...options, legalComments: "none" }).code;
 }
 
 /** Returns the text followed by its digest, which ties a code cache to its bundle (bin/code-cache.js). */
@@ -222,7 +223,11 @@ function bundleSharing() {
   const rareLibraries = Object.keys(LIBRARIES).filter((specifier) => !/^#messages|^protobufjs/.test(specifier));
   return buildSplitBundle({
     ...ESBUILD_OPTIONS,
-    entryPoints: [...new Set(SHARING.map((command) => COMMANDS[command].module))],
+    // Every command imports all codecs, and uses few. As an entry point, each gets a part of its own.
+    entryPoints: [
+      ...new Set(SHARING.map((command) => COMMANDS[command].module)),
+      ...globSync("dist/src/wire/codecs/*.js", { cwd: ROOT }).sort(),
+    ],
     plugins: [nativeKoffi, separateLibraries(rareLibraries), omitChildProcess, moduleUrls],
   });
 }

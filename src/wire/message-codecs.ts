@@ -32,28 +32,29 @@ export interface MessageCodec<T> {
   readonly decode: (bytes: Uint8Array) => Decoded<T>;
 }
 
-export const heartbeatCodec = messageCodec(quorate.Heartbeat, heartbeat);
-export const announcementCodec = messageCodec(quorate.Announcement, announcement);
+export const heartbeatCodec = messageCodec("Heartbeat", () => heartbeat);
+export const announcementCodec = messageCodec("Announcement", () => announcement);
 /** For announcements under a retired key, whose senders are not trusted. */
 export const retiredAnnouncementCodec = messageCodec(
-  quorate.Announcement,
-  announcement,
+  "Announcement",
+  () => announcement,
   MAX_RETIRED_ANNOUNCEMENT_FIELDS,
 );
-export const peerMessageCodec = messageCodec(quorate.PeerMessage, peerMessage);
-export const peerFrameCodec = messageCodec(quorate.PeerFrame, peerFrame);
-export const clientFrameCodec = messageCodec(quorate.ClientFrame, clientFrame, MAX_CLIENT_FIELDS);
-export const serverFrameCodec = messageCodec(quorate.ServerFrame, serverFrame);
-export const witnessFrameCodec = messageCodec(quorate.WitnessFrame, witnessFrame);
-export const joinFrameCodec = messageCodec(quorate.JoinFrame, joinFrame);
-export const joinTokenCodec = messageCodec(quorate.JoinToken, joinToken);
+export const peerMessageCodec = messageCodec("PeerMessage", () => peerMessage);
+export const peerFrameCodec = messageCodec("PeerFrame", () => peerFrame);
+export const clientFrameCodec = messageCodec("ClientFrame", () => clientFrame, MAX_CLIENT_FIELDS);
+export const serverFrameCodec = messageCodec("ServerFrame", () => serverFrame);
+export const witnessFrameCodec = messageCodec("WitnessFrame", () => witnessFrame);
+export const joinFrameCodec = messageCodec("JoinFrame", () => joinFrame);
+export const joinTokenCodec = messageCodec("JoinToken", () => joinToken);
 
-function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>, maxFields?: number): MessageCodec<T> {
+/** The type and the codec are looked up at their first use, so that a command does not load those of the peers. */
+function messageCodec<T>(type: keyof typeof quorate, codec: () => Codec<T>, maxFields?: number): MessageCodec<T> {
   return {
-    encode: (value) => generated.encode(codec.toWire(value) as object).finish(),
+    encode: (value) => quorate[type].encode(codec().toWire(value) as object).finish(),
     decode: (bytes) => {
-      const message = parse(generated, bytes, maxFields);
-      return message.ok ? validate(codec, message.value) : message;
+      const message = parse(quorate[type], bytes, maxFields);
+      return message.ok ? validate(codec(), message.value) : message;
     },
   };
 }

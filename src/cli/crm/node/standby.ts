@@ -30,7 +30,8 @@ export async function enterStandby(
   const drainMs = typeof options.drain === "string" ? parseDrain(options.drain) : undefined;
   const standby: Standby = { reboot, drainMs, comment: session.options.comment };
   if (drainMs !== undefined) warnOfShorterTimeouts(session, state, nodes, drainMs);
-  const requests = holdersLast(state, nodes).flatMap((node) => standbyRequests(state, node, standby, line));
+  const ordered = nodes.length > 1 ? holdersLast(state, nodes) : nodes;
+  const requests = ordered.flatMap((node) => standbyRequests(state, node, standby, line));
   if (nodes.length > 1 && session.isLive) {
     const send = await session.approveSteps(requests, []);
     await enterTogether(session, send, requests, line);
