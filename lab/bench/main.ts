@@ -22,6 +22,7 @@ import { heartbeat } from "./heartbeat.js";
 import { idle } from "./idle.js";
 import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
+import { commands } from "./peers/commands/bench.js";
 import { database } from "./peers/database/bench.js";
 import { provider } from "./provider.js";
 import { describeMachine, publishSection } from "./publishing.js";
@@ -34,6 +35,7 @@ import { soak } from "./soak.js";
 import { unit } from "./unit.js";
 
 const BENCHES: Readonly<Record<string, Bench>> = {
+  commands,
   detection,
   gate,
   handover,
