@@ -10,7 +10,7 @@ import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
-import { mapValues } from "../model/records.js";
+import { mapValues, memoize } from "../model/records.js";
 import type { ViewId } from "../model/view-id.js";
 import type { AddressHolder } from "./addresses/address-holders.js";
 import type { Values } from "./configuration.js";
@@ -276,6 +276,15 @@ export const NEW_NODE_STATUS: NodeStatus = {
   attributes: {},
   operations: {},
 };
+
+const recordsByResource = memoize((operations: NodeStatus["operations"]) =>
+  Map.groupBy(Object.values(operations), ({ resource }) => resource),
+);
+
+/** Returns a node's records of one resource. They are indexed, because each step of a daemon asks for every address. */
+export function recordsOf(node: NodeStatus | undefined, resource: ResourceId): readonly OperationRecord[] {
+  return (node && recordsByResource(node.operations).get(resource)) ?? [];
+}
 
 /** Describes `ClusterStatus.schedulerError` for status, journal and log. */
 export function describeSchedulerError(error: string | undefined): string {

@@ -7,7 +7,7 @@
 
 import { addsAddress } from "../../cib/addresses/address-operations.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
-import type { NodeStatus, OperationRecord } from "../../cib/status.js";
+import { type NodeStatus, type OperationRecord, recordsOf } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -31,8 +31,7 @@ export function peerStatus({ status, settings }: NodeState): NodeStatus | undefi
 
 /** Returns whether a node has the address, by its records. `stopping` means that it has, but a stop is pending. */
 export function holding(node: NodeStatus | undefined, resource: ResourceId): "holds" | "stopping" | "no" {
-  const records = Object.values(node?.operations ?? {}).filter((record) => record.resource === resource);
-  const [latest, previous] = records.sort((a, b) => b.callId - a.callId);
+  const [latest, previous] = recordsOf(node, resource).toSorted((a, b) => b.callId - a.callId);
   if (latest?.operation === "stop" && latest.outcome === "pending") return showsHeld(previous) ? "stopping" : "no";
   return showsHeld(latest) ? "holds" : "no";
 }

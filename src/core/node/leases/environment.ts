@@ -3,7 +3,7 @@
 import { releasesResource } from "../../cib/addresses/address-agents.js";
 import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { provesInactive } from "../../cib/operations/operation-result.js";
-import { type ClusterStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import { type ClusterStatus, operationKey, recordsOf } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../cluster/lease/acks.js";
 import type { HolderEnvironment } from "../../cluster/lease/holder.js";
 import { isOverloaded } from "../../cluster/lease/lapses.js";
@@ -11,7 +11,7 @@ import { actingView } from "../../cluster/membership/membership.js";
 import { hasQuorum } from "../../cluster/quorum/quorum.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { getOwn, memoize } from "../../model/records.js";
+import { getOwn } from "../../model/records.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { resourcesBeingAdded } from "../executor/active-resources.js";
 import { isMigratingAway } from "../executor/address-repair.js";
@@ -45,7 +45,7 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     isActive: (resource) => getOwn(active, resource) !== undefined,
     isBeingAdded: (resource) => resourcesBeingAdded(calls).has(resource),
     isOvertaken: (resource) => isOvertaken(state, resource),
-    wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
+    wasFoundInactive: (resource) => recordsOf(status.nodes[self], resource).some(provesInactive),
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
     mustAbandon: (resource) =>
@@ -103,15 +103,7 @@ export function newestQuorumAck({ state, self, now }: StepContext): number {
 
 function mayBeActiveOn(status: ClusterStatus, node: NodeName, resource: ResourceId): boolean {
   if (status.nodes[node]?.state !== "member" && status.leases?.expired) return false;
-  const records = recordsOf(status, node, resource).toSorted((a, b) => a.callId - b.callId);
+  const records = recordsOf(status.nodes[node], resource).toSorted((a, b) => a.callId - b.callId);
   const latest = records.at(-1);
   return latest !== undefined && !provesInactive(latest) && latest.rc !== OcfRc.notInstalled;
 }
-
-function recordsOf(status: ClusterStatus, node: NodeName, resource: ResourceId): readonly OperationRecord[] {
-  return recordsByResource(status.nodes[node]?.operations ?? {}).get(resource) ?? [];
-}
-
-const recordsByResource = memoize((operations: NodeStatus["operations"]) =>
-  Map.groupBy(Object.values(operations), ({ resource }) => resource),
-);
