@@ -21,6 +21,7 @@ import { setupOf } from "../core/cib/setups/setups.js";
 import { type Issue, Issues, reportUnknownName } from "../core/cib/validation/issue.js";
 import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { parseFenceSwitch } from "../core/model/boolean.js";
+import { append, at } from "../core/model/collections.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { fenceDevices, withProfile } from "../core/resources/fencing/device.js";
 import { hasProfile } from "../core/resources/fencing/profile.js";
@@ -82,6 +83,7 @@ export function checkAgainstAgents(
 ): readonly Issue[] {
   const issues = new Issues();
   const warned = new Set<string>();
+  const addresses = new AddressIndex(fullConfiguration);
   for (const { path, resource } of resourcesWithPaths(configuration)) {
     if (resource.kind !== "primitive") continue;
     const name = formatAgent(resource.agent);
@@ -105,7 +107,7 @@ export function checkAgainstAgents(
           checkFenceTarget(issues, path, resource, fullConfiguration, result.metadata);
           checkFenceSwitches(issues, path, resource, result.metadata);
         }
-        checkAddresses(issues, path, resource, fullConfiguration, result.metadata);
+        checkAddresses(issues, path, resource, addresses, result.metadata);
         break;
     }
   }
@@ -212,27 +214,46 @@ function checkAddresses(
   issues: Issues,
   path: Path,
   { id, agent, params }: Primitive,
-  fullConfiguration: Configuration,
+  index: AddressIndex,
   { parameters }: AgentMetadata,
 ): void {
   const nics = possibleValues(params, "nic").filter(Boolean);
   const mayShareNic = (others: readonly string[]) =>
     nics.length === 0 || others.length === 0 || others.some((nic) => nics.includes(nic));
   for (const { name } of parameters.filter(({ unique }) => unique)) {
-    const addresses = parseAddresses(possibleValues(params, name));
-    const duplicate = allResources(fullConfiguration).find(
-      (other) =>
-        other.kind === "primitive" &&
-        other.id !== id &&
-        formatAgent(other.agent) === formatAgent(agent) &&
-        mayShareNic(possibleValues(other.params, "nic").filter(Boolean)) &&
-        parseAddresses(possibleValues(other.params, name)).some((address) => addresses.includes(address)),
-    );
+    const duplicate = index
+      .usersOf(agent, name, parseAddresses(possibleValues(params, name)))
+      .find((other) => other.id !== id && mayShareNic(possibleValues(other.params, "nic").filter(Boolean)));
     if (duplicate)
       issues.error(
         [...path, "params", name],
         `${id} and ${duplicate.id} use the same address: ${possibleValues(params, name).join(", ")}`,
       );
+  }
+}
+
+/** Finds the users of an address without parsing the addresses of all resources for each one. */
+class AddressIndex {
+  private readonly primitives: ReadonlyMap<string, readonly Primitive[]>;
+  /** By agent and parameter, and then by address, the positions in `primitives`. */
+  private readonly users = new Map<string, ReadonlyMap<string, readonly number[]>>();
+
+  constructor(configuration: Configuration) {
+    const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
+    this.primitives = Map.groupBy(primitives, ({ agent }) => formatAgent(agent));
+  }
+
+  /** Returns the primitives of the agent that have one of the addresses in the parameter, in their configured order. */
+  usersOf(agent: AgentName, parameter: string, addresses: readonly string[]): Primitive[] {
+    const primitives = this.primitives.get(formatAgent(agent)) ?? [];
+    const users = this.users.getOrInsertComputed(`${formatAgent(agent)} ${parameter}`, () => {
+      const byAddress = new Map<string, number[]>();
+      for (const [position, { params }] of primitives.entries())
+        for (const address of parseAddresses(possibleValues(params, parameter))) append(byAddress, address, position);
+      return byAddress;
+    });
+    const positions = addresses.flatMap((address) => users.get(address) ?? []);
+    return positions.sort((a, b) => a - b).map((position) => at(primitives, position));
   }
 }
 

@@ -18,6 +18,8 @@ const MAX_FILE_BYTES = 1024 * 1024;
 export class CopiedFiles {
   /** The folder of the main file, by included file. */
   private readonly roots = new Map<string, string>();
+  /** By path. Each check asks several times, and many run the same program, such as curl. */
+  private readonly scripts = new Map<string, string | undefined>();
 
   /** Implements `ReadingContext.include`. */
   readonly include = (pattern: string, includingFile: string): readonly TextFile[] => {
@@ -28,7 +30,8 @@ export class CopiedFiles {
     return files;
   };
 
-  readonly readScript: ReadScript = (command, configFile) => readScript(command, this.rootOf(configFile));
+  readonly readScript: ReadScript = (command, configFile) =>
+    readScript(command, this.rootOf(configFile), (file) => this.scripts.getOrInsertComputed(file, readTextFile));
 
   includedFiles(): string[] {
     return [...this.roots.keys()];
@@ -87,7 +90,11 @@ function matchingEntries(folder: string, component: string): readonly string[] {
 }
 
 /** Returns what `ReadScript` does. For `sh FILE`, that is the text of the file. `root` stands for /etc/keepalived. */
-export function readScript(command: string, root = "/etc/keepalived"): string | undefined {
+export function readScript(
+  command: string,
+  root = "/etc/keepalived",
+  read: (file: string) => string | undefined = readTextFile,
+): string | undefined {
   const [, path] = /^\s*(?:(?:\S*\/)?(?:ba|da)?sh\s+(?=\/))?["']?([^\s"']+)/.exec(command) ?? [];
   if (path === undefined) return undefined;
   const candidates = path.includes("/")
@@ -95,7 +102,7 @@ export function readScript(command: string, root = "/etc/keepalived"): string | 
     : SEARCH_PATH.map((folder) => join(folder, path));
   const file = candidates.find((candidate) => existsSync(candidate));
   if (file === undefined) return undefined;
-  return readTextFile(file) ?? (SEARCH_PATH.includes(dirname(file)) ? "" : undefined);
+  return read(file) ?? (SEARCH_PATH.includes(dirname(file)) ? "" : undefined);
 }
 
 function localCopy(path: string, root: string): string {

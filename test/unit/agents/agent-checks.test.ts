@@ -172,6 +172,24 @@ describe("checkAgainstAgents", () => {
     for (const nic of ["nic=eth0", ""]) assert.match((await check(pair(nic))).join(), /a and b use the same address/);
   });
 
+  it("reads the parameters of a resource equally often, however many other addresses there are", async () => {
+    const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
+    const lookup = { byAgent: new Map([[formatAgent(agent), await readAgentMetadata(agent)]]), installed: [] };
+    const countReads = (length: number) => {
+      let reads = 0;
+      const resources = Array.from({ length }, (_, index) => ({
+        ...({ kind: "primitive", id: `a${index}`, agent, meta: [], utilization: [], operations: [] } as const),
+        get params() {
+          if (index === 0) reads++;
+          return [{ id: `a${index}-params`, score: 0, values: { ip: `198.18.0.${index + 1}` } }];
+        },
+      }));
+      assert.deepEqual(checkAgainstAgents({ ...EMPTY_CONFIGURATION, resources }, lookup), []);
+      return reads;
+    };
+    assert.equal(countReads(20), countReads(2));
+  });
+
   it("reports an agent that is not installed", async () => {
     assert.deepEqual(await check("primitive a ocf:test:goood"), [
       'error: f:1:13: unknown agent (not installed on this node) "ocf:test:goood" (did you mean "ocf:test:good"?)',

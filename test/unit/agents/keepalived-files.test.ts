@@ -18,6 +18,8 @@ test("an included file finds other files and scripts in its own node's copy", (c
     const [nested] = include("/etc/keepalived/instances/*.conf", site?.file ?? "");
     assert.equal(nested?.text, `${node} instances/a.conf`);
     assert.equal(readScript("/etc/keepalived/check.sh now", nested.file), `${node} check.sh`);
+    writeFileSync(join(folder, node, "check.sh"), "edited");
+    assert.equal(readScript("/etc/keepalived/check.sh later", nested.file), `${node} check.sh`, "it is read once");
     assert.equal(include("../conf.d/site.conf", nested.file)[0]?.text, `${node} conf.d/site.conf`);
   }
 });
