@@ -18,9 +18,11 @@ export function formatColumns(names: readonly string[]): string[] {
 
 /** Aligns the cells of each column. The last column is not padded. */
 export function formatTable(rows: readonly (readonly string[])[]): string[] {
-  const width = (column: number) => Math.max(...rows.map((row) => (row[column] ?? "").length));
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, cell.length);
   return rows.map((row) =>
-    row.map((cell, index) => (index < row.length - 1 ? cell.padEnd(width(index)) : cell)).join("  "),
+    row.map((cell, index) => (index < row.length - 1 ? cell.padEnd(widths[index] ?? 0) : cell)).join("  "),
   );
 }
 
