@@ -6,7 +6,14 @@ import { CHECK_USER } from "../core/cib/health/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "./agent-files.js";
-import { describeUntrusted, type Exemption, examinePath, hasTrustedOwner, MAX_LINKS } from "./trusted-path.js";
+import {
+  describeUntrusted,
+  type Exemption,
+  examinePath,
+  hasTrustedOwner,
+  type KnownDirectories,
+  MAX_LINKS,
+} from "./trusted-path.js";
 
 /** The default accounts, each with the gain for a user who can act as it. */
 const SHARED_ACCOUNTS = new Map([
@@ -27,9 +34,9 @@ const isSystemLogDirectory: Exemption = ({ path, stats }) =>
  * Returns the first entry on the path that another user can change, if any. Quorate's own files and its Node.js are
  * exempt, because a user who can change them is root already.
  */
-export async function findExposure(path: string, isExempt?: Exemption) {
+export async function findExposure(path: string, isExempt?: Exemption, known?: KnownDirectories) {
   if (resolve(path).startsWith(join(PACKAGE_ROOT, "/")) || path === process.execPath) return undefined;
-  return (await examinePath(path, isExempt).catch(() => undefined))?.untrusted;
+  return (await examinePath(path, isExempt, known).catch(() => undefined))?.untrusted;
 }
 
 /**

@@ -79,16 +79,24 @@ function* walk(path: string, isExempt?: Exemption): Generator<string, ExaminedPa
   return { entries, untrusted: directory };
 }
 
+/** By path, the directories that one pass over many files has looked up. A later pass needs a new map. */
+export type KnownDirectories = Map<string, Entry>;
+
 /** Rejects with the file system's errors, except for a missing entry. */
-export async function examinePath(path: string, isExempt?: Exemption): Promise<ExaminedPath> {
+export async function examinePath(path: string, isExempt?: Exemption, known?: KnownDirectories): Promise<ExaminedPath> {
   const steps = walk(path, isExempt);
   let step = steps.next();
   while (!step.done) {
-    const stats = await lstat(step.value).catch(ignoreCodes("ENOENT"));
-    const target = stats?.isSymbolicLink() ? await readlink(step.value) : undefined;
-    step = steps.next(stats && { path: step.value, stats, target });
+    const entry = known?.get(step.value) ?? (await lookUp(step.value));
+    if (entry?.stats.isDirectory()) known?.set(entry.path, entry);
+    step = steps.next(entry);
   }
   return step.value;
+}
+
+async function lookUp(path: string): Promise<Entry | undefined> {
+  const stats = await lstat(path).catch(ignoreCodes("ENOENT"));
+  return stats && { path, stats, target: stats.isSymbolicLink() ? await readlink(path) : undefined };
 }
 
 export function examinePathSync(path: string): ExaminedPath {

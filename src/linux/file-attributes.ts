@@ -7,6 +7,8 @@ import { systemCall } from "./libc.js";
 
 /** From linux/limits.h. */
 const XATTR_SIZE_MAX = 65536;
+/** Enough for a label or a usual ACL. The largest buffer for each of thousands of calls would keep the collector busy. */
+const USUAL_SIZE = 256;
 
 const lgetxattr = systemCall<[path: string, name: string, value: Buffer, size: number]>(
   "long lgetxattr(const char *, const char *, void *, size_t)",
@@ -18,11 +20,12 @@ const lremovexattr = systemCall<[path: string, name: string]>("int lremovexattr(
 
 /** Returns undefined if the file is missing or has no such attribute. */
 export async function readAttribute(path: string, name: string): Promise<string | undefined> {
-  const value = Buffer.allocUnsafe(XATTR_SIZE_MAX);
-  const length = await lgetxattr
-    .inThread(path, name, value, value.length)
-    .catch(ignoreCodes("ENOENT", "ENODATA", "ENOTSUP"));
-  return length ? value.toString("latin1", 0, length) : undefined;
+  const read = async (size: number) => {
+    const value = Buffer.allocUnsafe(size);
+    return value.toString("latin1", 0, await lgetxattr.inThread(path, name, value, size));
+  };
+  const readAnySize = async () => (await read(USUAL_SIZE).catch(ignoreCodes("ERANGE"))) ?? read(XATTR_SIZE_MAX);
+  return (await readAnySize().catch(ignoreCodes("ENOENT", "ENODATA", "ENOTSUP"))) || undefined;
 }
 
 export async function writeAttribute(path: string, name: string, text: string): Promise<void> {

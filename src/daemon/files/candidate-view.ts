@@ -12,16 +12,19 @@ import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, wr
 import { dirname, join, relative } from "node:path";
 import type { AgentRun } from "../../agents/agent-process.js";
 import { CANDIDATE_MOUNTS, type Mount } from "../../agents/candidate-mounts.js";
+import { append, at } from "../../core/model/collections.js";
 import { readLabel, writeLabel } from "../../linux/file-label.js";
-import { checkDestination } from "./destination.js";
-import { createDirectories, createFile, type LocalFile } from "./install.js";
+import { Batch, mapInGroups } from "./batch.js";
+import { Destinations } from "./destination.js";
+import { createFile, type LocalFile } from "./install.js";
 
+/** The paths have no links. To resolve them, mount(8) would need time that grows with the square of their number. */
 const ENTER_SCRIPT = `
 error=$(unshare --mount true 2>&1) || {
   echo "ocf-exit-reason:validation needs a mount namespace (CAP_SYS_ADMIN): $error" >&2
   exit 1
 }
-exec unshare --mount --propagation private sh -c 'mount --no-mtab --all --fstab "$0" && exec "$@"' "$0" "$@"
+exec unshare --mount --propagation private sh -c 'mount --no-mtab --no-canonicalize --all --fstab "$0" && exec "$@"' "$0" "$@"
 `;
 
 /** Turns a run into one that sees the candidates. */
@@ -58,22 +61,26 @@ async function prepareMounts(
   directory: string,
   reserved: readonly string[],
 ): Promise<Mount[]> {
-  const mounts: Mount[] = [];
+  const destinations = new Destinations(reserved);
   const additions = new Map<string, LocalFile[]>();
+  const found = await mapInGroups(files, ({ path }) => destinations.check(path));
+  const replacing: LocalFile[] = [];
   for (const [index, file] of files.entries()) {
-    const { existingDirectory, stats } = await checkDestination(file.path, reserved);
+    const { existingDirectory, stats } = at(found, index);
     if (!stats && file.special?.kind === "deleted") continue;
-    if (stats?.isFile() && !file.special) {
-      const candidate = join(directory, `file-${index}`);
-      await createFile(candidate, file);
-      await copyLabel(file.path, candidate);
-      mounts.push([candidate, file.path]);
-    } else {
+    if (stats?.isFile() && !file.special) replacing.push(file);
+    else {
       // A process does not see a mount on its own root.
       if (existingDirectory === "/") throw new Error(`cannot validate ${file.path}: create it or its directory first`);
-      additions.set(existingDirectory, [...(additions.get(existingDirectory) ?? []), file]);
+      append(additions, existingDirectory, file);
     }
   }
+  const mounts = await mapInGroups(replacing, async (file, index): Promise<Mount> => {
+    const candidate = join(directory, `file-${index}`);
+    await createFile(candidate, file);
+    await copyLabel(file.path, candidate);
+    return [candidate, file.path];
+  });
   // A mirror takes over the mounts below its original, so the deepest comes first.
   const deepestFirst = [...additions].sort(([a], [b]) => b.length - a.length);
   for (const [index, [original, added]] of deepestFirst.entries())
@@ -88,25 +95,31 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
   // In a user namespace the owner may have no mapping.
   await chown(mirror, uid, gid).catch(() => undefined);
   await chmod(mirror, mode);
-  const mounts: Mount[] = [];
-  for (const entry of await readdir(original, { withFileTypes: true })) {
-    const source = join(original, entry.name);
-    const target = join(mirror, entry.name);
-    if (added.some(({ path }) => path === source)) continue;
-    if (entry.isSymbolicLink()) {
-      await symlink(await readlink(source), target);
-      continue;
-    }
-    await (entry.isDirectory() ? mkdir(target) : writeFile(target, ""));
-    mounts.push([source, target]);
-  }
-  for (const file of added.filter(({ special }) => special?.kind !== "deleted")) {
+  const replaced = new Set(added.map(({ path }) => path));
+  const mounts = await mapInGroups(
+    await readdir(original, { withFileTypes: true }),
+    async (entry): Promise<Mount[]> => {
+      const source = join(original, entry.name);
+      const target = join(mirror, entry.name);
+      if (replaced.has(source)) return [];
+      if (entry.isSymbolicLink()) {
+        await symlink(await readlink(source), target);
+        return [];
+      }
+      await (entry.isDirectory() ? mkdir(target) : writeFile(target, ""));
+      return [[source, target]];
+    },
+  );
+  // The mirror need not survive a power cut, so the batch is never synced.
+  const batch = new Batch();
+  const written = added.filter(({ special }) => special?.kind !== "deleted");
+  await mapInGroups(written, async (file) => {
     const path = join(mirror, relative(original, file.path));
-    await createDirectories(mirror, dirname(path));
+    await batch.createDirectories(mirror, dirname(path));
     await createFile(path, file);
     await copyLabel(file.path, path);
-  }
-  return [...mounts, [mirror, original]];
+  });
+  return [...mounts.flat(), [mirror, original]];
 }
 
 /**

@@ -8,7 +8,7 @@
 import type { Stats } from "node:fs";
 import { lstat, realpath } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
-import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
+import { describeUntrusted, examinePath, type KnownDirectories } from "../../agents/trusted-path.js";
 import { ignoreCodes } from "../../linux/errors.js";
 
 const KERNEL_DIRECTORIES = ["/proc", "/sys", "/dev"];
@@ -21,31 +21,49 @@ export interface Destination {
 }
 
 /**
- * Returns the deepest existing directory of `path`, and the file's metadata if it exists. `reserved` are Quorate's own
- * files and directories. Rejects with a message for the user if `path` is unsafe.
+ * Checks the paths of one task, and examines each directory only once. No other user can change a directory that has
+ * passed. Root can, so every task needs a new object.
  */
-export async function checkDestination(path: string, reserved: readonly string[]): Promise<Destination> {
-  if (!path.startsWith("/") || path.endsWith("/") || normalize(path) !== path)
-    throw new Error(`${path} is not the absolute, normalized path of a file`);
-  await refuseReserved(path, reserved);
-  const { entries, untrusted } = await examinePath(dirname(path));
-  for (const entry of entries) {
-    if (entry.stats.isSymbolicLink()) throw new Error(describeUnexpectedLink(entry.path));
-    if (!entry.stats.isDirectory()) throw new Error(`cannot write ${path}: ${entry.path} is not a directory`);
-  }
-  if (untrusted) throw new Error(describeUntrusted(untrusted));
-  const existingDirectory = entries.at(-1)?.path ?? "/";
-  const stats = await lstat(path).catch(ignoreCodes("ENOENT"));
-  if (!stats) return { existingDirectory };
-  if (!stats.isFile() && !stats.isSymbolicLink()) throw new Error(`${path} is not a regular file`);
-  return { existingDirectory, stats };
-}
+export class Destinations {
+  private resolved: Promise<readonly string[]> | undefined;
+  private readonly directories: KnownDirectories = new Map();
 
-async function refuseReserved(path: string, reserved: readonly string[]): Promise<void> {
-  const contains = (directory: string) => `${path}/`.startsWith(join(directory, "/"));
-  if (KERNEL_DIRECTORIES.some(contains)) throw new Error(`${path} belongs to the kernel and cannot be managed`);
-  const resolved = await Promise.all(reserved.map((each) => realpath(each).catch(() => each)));
-  if ([...reserved, ...resolved].some(contains)) throw new Error(`${path} belongs to Quorate and cannot be managed`);
+  /** `reserved` are Quorate's own files and directories. */
+  constructor(private readonly reserved: readonly string[]) {}
+
+  /**
+   * Returns the deepest existing directory of `path`, and the file's metadata if it exists. Rejects with a message for the
+   * user if `path` is unsafe.
+   */
+  async check(path: string): Promise<Destination> {
+    if (!path.startsWith("/") || path.endsWith("/") || normalize(path) !== path)
+      throw new Error(`${path} is not the absolute, normalized path of a file`);
+    await this.refuseReserved(path);
+    const existingDirectory = await this.findDirectory(path);
+    const stats = await lstat(path).catch(ignoreCodes("ENOENT"));
+    if (!stats) return { existingDirectory };
+    if (!stats.isFile() && !stats.isSymbolicLink()) throw new Error(`${path} is not a regular file`);
+    return { existingDirectory, stats };
+  }
+
+  private async findDirectory(path: string): Promise<string> {
+    const { entries, untrusted } = await examinePath(dirname(path), undefined, this.directories);
+    for (const entry of entries) {
+      if (entry.stats.isSymbolicLink()) throw new Error(describeUnexpectedLink(entry.path));
+      if (!entry.stats.isDirectory()) throw new Error(`cannot write ${path}: ${entry.path} is not a directory`);
+    }
+    if (untrusted) throw new Error(describeUntrusted(untrusted));
+    return entries.at(-1)?.path ?? "/";
+  }
+
+  private async refuseReserved(path: string): Promise<void> {
+    const contains = (directory: string) => `${path}/`.startsWith(join(directory, "/"));
+    if (KERNEL_DIRECTORIES.some(contains)) throw new Error(`${path} belongs to the kernel and cannot be managed`);
+    this.resolved ??= Promise.all(this.reserved.map((each) => realpath(each).catch(() => each))).then((resolved) => [
+      ...new Set([...this.reserved, ...resolved]),
+    ]);
+    if ((await this.resolved).some(contains)) throw new Error(`${path} belongs to Quorate and cannot be managed`);
+  }
 }
 
 export function describeUnexpectedLink(path: string): string {

@@ -4,6 +4,13 @@ import type { LoadState } from "../../core/cib/files/unloaded-files.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import type { LocalFile } from "./install.js";
 
+export interface Substitution {
+  readonly path: string;
+  /** Each is undefined for the absence of a file. */
+  readonly edit: LocalFile | undefined;
+  readonly standIn: LocalFile | undefined;
+}
+
 export interface EditHost {
   /** Resolves with undefined if the resource's agent cannot tell. */
   loadState(spec: OperationSpec): Promise<LoadState | undefined>;
@@ -11,6 +18,8 @@ export interface EditHost {
   read(path: string): Promise<LocalFile | undefined>;
   /** Installs the file, or removes the path. */
   replace(path: string, file: LocalFile | undefined): Promise<void>;
+  /** Puts the stand-ins in the place of the edits. Rejects as soon as a file no longer has its edit. */
+  substitute(substitutions: readonly Substitution[]): Promise<void>;
   /** Returns the cluster's version as this node installs it. */
   render(file: ManagedFile): Promise<LocalFile>;
   /** Saves a copy for the administrator, and returns its path. */

@@ -7,7 +7,8 @@ import { dirname, join } from "node:path";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { contentHash } from "../../formats/managed-files/content.js";
 import { ignoreCodes } from "../../linux/errors.js";
-import { replaceFile, syncDirectory } from "../store/durable-file.js";
+import { syncDirectory } from "../store/durable-file.js";
+import { writeTogether } from "./batch.js";
 import type { LocalFile } from "./install.js";
 
 export interface SavedEdit {
@@ -44,15 +45,20 @@ export class EditStore {
     return edits;
   }
 
-  async save(edit: SavedEdit): Promise<void> {
-    const file = edit.file && { ...edit.file, content: edit.file.content.toString("base64") };
+  async save(edits: readonly SavedEdit[]): Promise<void> {
+    if (edits.length === 0) return;
     if (await mkdir(this.directory, { recursive: true, mode: 0o700 })) await syncDirectory(dirname(this.directory));
-    await replaceFile(this.entryOf(edit.path), JSON.stringify({ ...edit, file }));
+    await writeTogether(edits, (edit, batch) => {
+      const file = edit.file && { ...edit.file, content: edit.file.content.toString("base64") };
+      return batch.replaceFile(this.entryOf(edit.path), JSON.stringify({ ...edit, file }));
+    });
   }
 
-  async delete(path: string): Promise<void> {
-    await rm(this.entryOf(path), { force: true });
-    await syncDirectory(this.directory);
+  async delete(paths: readonly string[]): Promise<void> {
+    await writeTogether(paths, async (path, batch) => {
+      await rm(this.entryOf(path), { force: true });
+      batch.noteChange(this.entryOf(path));
+    });
   }
 
   private entryOf(path: string): string {

@@ -13,6 +13,7 @@ import {
   describeUnmanaged,
   findChange,
   findEditObstacle,
+  isLoaded,
   isUnloadedEdit,
   type LoadState,
   type ReaderState,
@@ -23,17 +24,11 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { shellQuote } from "../../core/model/shell.js";
 import type { InstallationPurpose, ReloadScope } from "../../core/protocol/file-tasks.js";
-import type { EditHost } from "./edit-host.js";
+import { mapInGroups } from "./batch.js";
+import type { EditHost, Substitution } from "./edit-host.js";
 import { EditStore, identify, type SavedEdit } from "./edit-store.js";
 import type { LocalFile } from "./install.js";
 import { type PushedEdit, RejectedEdits } from "./rejected-edits.js";
-
-interface Substitution {
-  readonly path: string;
-  /** Each is undefined for the absence of a file. */
-  readonly edit: LocalFile | undefined;
-  readonly standIn: LocalFile | undefined;
-}
 
 export class Edits {
   private readonly store: EditStore;
@@ -69,17 +64,16 @@ export class Edits {
   async prepareValidation(scope: ReloadScope, candidates: readonly LocalFile[], replaced: readonly ManagedFile[]) {
     const paths = candidates.map(({ path }) => path);
     this.validated.clear();
-    for (const path of paths) this.validated.set(path, identify(await this.host.read(path)));
+    await mapInGroups(paths, async (path) => this.validated.set(path, identify(await this.host.read(path))));
     const states = await this.readStates(scope);
     const substitutions = await this.substituteManaged(scope.others, states);
     const edited = substitutions.flatMap(({ path }) => findFile(scope.others, path) ?? []);
     const obstacle = findEditObstacle(states, [...paths, ...scope.others.map(({ path }) => path)], edited);
     if (obstacle) throw new Error(obstacle);
-    const pushed: PushedEdit[] = [];
-    for (const candidate of states.length > 0 ? candidates : []) {
-      const edit = await this.findPushed(candidate, findFile(replaced, candidate.path), states);
-      if (edit) pushed.push(edit);
-    }
+    const found = await mapInGroups(states.length > 0 ? candidates : [], (candidate) =>
+      this.findPushed(candidate, findFile(replaced, candidate.path), states),
+    );
+    const pushed = found.filter((edit) => edit !== undefined);
     return { standIns: substitutions.flatMap(({ standIn }) => standIn ?? []), pushed };
   }
 
@@ -100,14 +94,14 @@ export class Edits {
       );
     }
     if (this.validated.get(path) !== identify(candidate)) return undefined;
-    const edit = await this.host.read(path);
     if (!current) return loaded && { ...loaded, base: undefined, state: "unloaded" };
+    const edit = loaded ? loaded.edit : await this.host.read(path);
     // If the node has lost the cluster's version, the push is the repair.
     const version = await this.host.render(current).catch(() => undefined);
     if (!version || identify(version) === identify(edit)) return undefined;
-    const isLoaded = states.some(({ state }) => state.kind === "known" && state.loaded.includes(path));
+    const state = isLoaded(states, path) ? "loaded" : change ? "unloaded" : "unknown";
     const standIn = (change?.kind === "changed" && loaded?.standIn) || version;
-    return { path, base: current.rollout, edit, standIn, state: isLoaded ? "loaded" : change ? "unloaded" : "unknown" };
+    return { path, base: current.rollout, edit, standIn, state };
   }
 
   /** Takes the edits that `prepareValidation` has found out of their files. */
@@ -136,7 +130,7 @@ export class Edits {
     purpose: InstallationPurpose,
   ) {
     const running = states.filter(({ state }) => state.kind !== "stopped");
-    for (const substitution of await this.substituteManaged(scope.others, running)) await this.apply(substitution);
+    await this.apply(await this.substituteManaged(scope.others, running));
     const managed = [...written, ...scope.others.map(({ path }) => path)];
     const blocked: Record<ResourceId, string> = {};
     for (const reader of running) {
@@ -170,27 +164,30 @@ export class Edits {
     purpose: InstallationPurpose,
   ): Promise<void> {
     if (purpose.kind === "catch-up") return;
-    const saved = await this.store.list();
+    const saved = new Map((await this.store.list()).map((edit) => [edit.path, edit]));
     const pushed = await this.rejected.pushedIn(purpose.kind === "candidates" ? purpose.rollout : undefined);
-    for (const [path, replacement] of replacements) {
+    const edits: SavedEdit[] = [];
+    const outdated: string[] = [];
+    await mapInGroups([...replacements], async ([path, replacement]) => {
       const file = await this.host.read(path);
-      const earlier = saved.find((each) => each.path === path);
+      const earlier = saved.get(path);
       const isEdited = file !== undefined && identify(file) !== knownHashes.get(path);
       if (purpose.kind === "candidates") {
         // The pushed edit has a copy already, and must not return.
-        if (pushed.get(path) === identify(file)) continue;
+        if (pushed.get(path) === identify(file)) return;
         // The administrator has agreed to overwrite only what was there when the rollout began.
         const expected = [this.validated.get(path) ?? identify(file), identify(replacement)];
-        if (isEdited && !expected.includes(identify(file)))
-          await this.store.save({ path, file, standIn: identify(replacement) });
-        else if (isEdited) await this.store.save({ path, file, rollout: purpose.rollout });
-        else if (earlier && earlier.rollout !== purpose.rollout) await this.store.delete(path);
-        continue;
+        if (isEdited && !expected.includes(identify(file))) edits.push({ path, file, standIn: identify(replacement) });
+        else if (isEdited) edits.push({ path, file, rollout: purpose.rollout });
+        else if (earlier && earlier.rollout !== purpose.rollout) outdated.push(path);
+        return;
       }
       // A daemon that has restarted knows no hash, and finds the candidate.
       const edit = isEdited && knownHashes.has(path) ? { ...earlier, path, file } : earlier;
-      if (edit) await this.store.save({ ...edit, standIn: identify(replacement) });
-    }
+      if (edit) edits.push({ ...edit, standIn: identify(replacement) });
+    });
+    await this.store.save(edits);
+    await this.store.delete(outdated);
   }
 
   async hasSaved(): Promise<boolean> {
@@ -213,8 +210,10 @@ export class Edits {
 
   /** Deletes the edits that these versions have replaced for good. */
   async discardReplaced(committed: readonly ManagedFile[]): Promise<void> {
-    for (const { path, rollout } of await this.store.list())
-      if (rollout !== undefined && findFile(committed, path)?.rollout === rollout) await this.store.delete(path);
+    const replaced = (await this.store.list()).filter(
+      ({ path, rollout }) => rollout !== undefined && findFile(committed, path)?.rollout === rollout,
+    );
+    await this.store.delete(replaced.map(({ path }) => path));
   }
 
   private async putBackOne({ path, file, standIn }: SavedEdit): Promise<void> {
@@ -224,13 +223,14 @@ export class Edits {
       else if (file)
         this.host.warn(`${path} has changed again: saved its earlier edit as ${await this.host.keepCopy(file)}`);
     }
-    await this.store.delete(path);
+    await this.store.delete([path]);
   }
 
-  private async apply({ path, edit, standIn }: Substitution): Promise<void> {
-    await this.store.save({ path, file: edit, standIn: identify(standIn) });
-    if (identify(await this.host.read(path)) !== identify(edit)) throw new Error(`${path} is being edited: try again`);
-    await this.host.replace(path, standIn);
+  private async apply(substitutions: readonly Substitution[]): Promise<void> {
+    await this.store.save(
+      substitutions.map(({ path, edit, standIn }) => ({ path, file: edit, standIn: identify(standIn) })),
+    );
+    await this.host.substitute(substitutions);
   }
 
   /** Returns the paths that have no stand-in. */
@@ -241,7 +241,7 @@ export class Edits {
     const remaining: UnloadedChange[] = [];
     for (const change of changes) {
       const substitution = await this.substituteLoaded(change).catch(() => undefined);
-      if (substitution) await this.apply(substitution);
+      if (substitution) await this.apply([substitution]);
       else remaining.push(change);
     }
     return remaining;

@@ -15,8 +15,8 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { ManagedFile } from "../../core/cib/files/managed-files.js";
 import { contentHash } from "../../formats/managed-files/content.js";
 import { ignoreCodes } from "../../linux/errors.js";
-import { replaceFile } from "../store/durable-file.js";
-import { createDirectories, type LocalFile } from "./install.js";
+import { type Batch, mapInGroups, writeTogether } from "./batch.js";
+import type { LocalFile } from "./install.js";
 
 const KEPT_REPLACED_COPIES = 5;
 
@@ -30,14 +30,16 @@ export class FileStore {
     return entries.every(([, value]) => typeof value === "string") ? Object.fromEntries(entries) : {};
   }
 
-  writeRecord(record: Values): Promise<void> {
-    return this.write(join(this.directory, "record.json"), JSON.stringify(record));
+  async writeRecord(record: Values): Promise<void> {
+    await writeTogether([record], (each, batch) =>
+      this.write(join(this.directory, "record.json"), JSON.stringify(each), batch),
+    );
   }
 
   /** Saves the original file, so that it can be restored. `file` is undefined if there is none at `path`. */
-  saveOriginal(path: string, file: LocalFile | undefined): Promise<void> {
+  saveOriginal(path: string, file: LocalFile | undefined, batch: Batch): Promise<void> {
     const saved = file ? { ...file, content: file.content.toString("base64") } : null;
-    return this.write(this.originalPath(path), JSON.stringify(saved));
+    return this.write(this.originalPath(path), JSON.stringify(saved), batch);
   }
 
   async readOriginal(path: string): Promise<LocalFile | "absent" | "not-saved"> {
@@ -47,10 +49,10 @@ export class FileStore {
   }
 
   /** Returns the path of the copy. */
-  async keepReplaced({ path, content }: LocalFile, version: number): Promise<string> {
+  async keepReplaced({ path, content }: LocalFile, version: number, batch: Batch): Promise<string> {
     const directory = join(this.directory, "replaced", path);
     const copy = join(directory, `${new Date().toISOString()}-v${version}`);
-    await this.write(copy, content);
+    await this.write(copy, content, batch);
     for (const name of (await readdir(directory)).sort().slice(0, -KEPT_REPLACED_COPIES))
       await rm(join(directory, name), { recursive: true });
     return copy;
@@ -72,22 +74,22 @@ export class FileStore {
         (): string[] => [],
       );
     const originals = new Set(await list(join(this.directory, "originals")));
-    for (const { path, secret, version } of files) {
+    await mapInGroups(files, async ({ path, secret, version }) => {
       const copies = secret ? await list(join(this.directory, "replaced", path)) : [];
       const superseded = copies.filter((copy) => Number(/-v(\d+)(\.new)?$/.exec(copy)?.[1] ?? 0) <= version);
       if (originals.has(this.originalPath(path))) superseded.push(this.originalPath(path));
       for (const copy of superseded) await rm(copy, { force: true });
-    }
+    });
   }
 
   private originalPath(path: string): string {
     return join(this.directory, "originals", `${contentHash(Buffer.from(path))}.json`);
   }
 
-  private async write(path: string, content: string | Buffer): Promise<void> {
+  private async write(path: string, content: string | Buffer, batch: Batch): Promise<void> {
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
-    await createDirectories(this.directory, dirname(path));
-    await replaceFile(path, content);
+    await batch.createDirectories(this.directory, dirname(path));
+    await batch.replaceFile(path, content);
   }
 
   private async readJson(path: string) {

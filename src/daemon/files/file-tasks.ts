@@ -1,5 +1,6 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
 
+import type { Stats } from "node:fs";
 import { readFile, readlink, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { linkTarget } from "../../core/cib/files/links.js";
@@ -21,12 +22,13 @@ import {
 import { renderTemplate } from "../../formats/managed-files/template.js";
 import { readLabel } from "../../linux/file-label.js";
 import { oneLine } from "../executor/exit-reason.js";
-import { syncDirectory } from "../store/durable-file.js";
 import { groupId, userIds } from "../system/accounts.js";
+import { mapInGroups, writeTogether } from "./batch.js";
 import { type InView, withCandidates } from "./candidate-view.js";
 import { ContentStore } from "./content-store.js";
-import { checkDestination, describeUnexpectedLink } from "./destination.js";
-import type { EditHost } from "./edit-host.js";
+import { Destinations, describeUnexpectedLink } from "./destination.js";
+import type { EditHost, Substitution } from "./edit-host.js";
+import { identify } from "./edit-store.js";
 import { Edits } from "./edits.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
@@ -62,6 +64,8 @@ export class FileTasks {
   private contentTasks: Promise<unknown> = Promise.resolve();
   private readonly hashes = new FileHashes();
   private readonly reserved: readonly string[];
+  /** Replaced for each task, and after its validators, so that no task relies on an earlier check. */
+  private destinations: Destinations;
   private readonly workDirectory: string;
   /** The files of the last inspection, and those written since. */
   private managed: readonly ManagedFile[] = [];
@@ -74,13 +78,18 @@ export class FileTasks {
     this.store = new FileStore(join(host.stateDirectory, "files"));
     this.contents = new ContentStore(join(host.stateDirectory, "files", "contents"), host.warn);
     this.reserved = [host.runDirectory, host.stateDirectory, ...host.reserved];
+    this.destinations = new Destinations(this.reserved);
     this.workDirectory = join(host.runDirectory, "candidates");
     this.edits = new Edits(host.stateDirectory, {
       loadState: async (spec) => host.loadState?.(spec),
       read: (path) => this.read(path),
-      replace: (path, file) => (file ? installFiles([file], this.reserved) : this.remove(path)),
+      replace: (path, file) => installFiles([file ?? deletionOf(path)], this.reserved),
+      substitute: (substitutions) => this.substitute(substitutions),
       render: async (file) => at(await this.toLocalFiles([file]), 0),
-      keepCopy: (file) => this.store.keepReplaced(file, (findFile(this.managed, file.path)?.version ?? 0) + 1),
+      keepCopy: async (file) => {
+        const version = (findFile(this.managed, file.path)?.version ?? 0) + 1;
+        return at(await writeTogether([file], (each, batch) => this.store.keepReplaced(each, version, batch)), 0);
+      },
       warn: host.warn,
     });
   }
@@ -93,6 +102,7 @@ export class FileTasks {
 
   /** Runs a task, and returns its result or error. See `FileTask` for the calls that may overlap. Never rejects. */
   async run(task: FileTask): Promise<FileTaskResult> {
+    this.destinations = new Destinations(this.reserved);
     try {
       if (task.kind === "read") {
         const file = await this.read(task.path);
@@ -140,14 +150,11 @@ export class FileTasks {
     if (isSettled) await this.edits.rejected.conclude(files, rollout);
     // A worker that was killed during a validation has left its candidates behind.
     await rm(this.workDirectory, { recursive: true, force: true }).catch(() => undefined);
-    const drift: [string, string][] = [];
     const safeDirectories = new Set<string>();
-    for (const file of files) {
-      const difference = await this.findDifference(file, safeDirectories).catch((error) =>
-        oneLine(errorSummary(error)),
-      );
-      if (difference) drift.push([file.path, difference]);
-    }
+    const differences = await mapInGroups(files, (file) =>
+      this.findDifference(file, safeDirectories).catch((error) => oneLine(errorSummary(error))),
+    );
+    const drift = files.flatMap(({ path }, index) => (differences[index] ? [[path, differences[index]] as const] : []));
     for (const directory of safeDirectories) await removeLeftovers(directory);
     const record = await this.store.readRecord();
     // Repeats a deletion that a power failure has undone. The record alone would not do, because it may be damaged.
@@ -155,9 +162,9 @@ export class FileTasks {
     return { record, drift: Object.fromEntries(drift), shielded: await listShielded(files) };
   }
 
-  /** Adds the file's directory to `safeDirectories` if it has passed `checkDestination`. */
+  /** Adds the file's directory to `safeDirectories` if it has passed `Destinations.check`. */
   private async findDifference(file: ManagedFile, safeDirectories: Set<string>): Promise<string | undefined> {
-    const { stats } = await checkDestination(file.path, this.reserved);
+    const { stats } = await this.destinations.check(file.path);
     safeDirectories.add(dirname(file.path));
     if (file.special?.kind === "deleted") return stats && "the deleted file exists again";
     if (!stats) return "the file is missing";
@@ -184,10 +191,11 @@ export class FileTasks {
   /** Rejects if a regular file would replace a link to an unmanaged file. Another program, such as certbot, may own it. */
   private async refuseForeignLinks(files: readonly ManagedFile[]): Promise<void> {
     const managed = new Set([...Object.keys(await this.store.readRecord()), ...files.map(({ path }) => path)]);
-    for (const { path } of files.filter(({ special }) => !special)) {
-      const found = await this.read(path);
+    const regular = files.filter(({ special }) => !special);
+    await mapInGroups(regular, async ({ path }) => {
+      const found = (await this.examine(path))?.isSymbolicLink() ? await this.read(path) : undefined;
       if (found?.special && !managed.has(linkTarget(found) ?? "")) throw new Error(describeUnexpectedLink(path));
-    }
+    });
   }
 
   private async validate({
@@ -198,9 +206,9 @@ export class FileTasks {
   }: Extract<FileTask, { kind: "validate" }>): Promise<FileTaskResult> {
     const candidates = await this.toLocalFiles(files);
     const secrets = candidates.filter((_, index) => files[index]?.secret);
-    const exposed = candidates.find((file) => !secrets.includes(file) && containsPrivateKey(file.content));
+    const exposed = candidates.find(({ content }, index) => !files[index]?.secret && containsPrivateKey(content));
     if (exposed) throw new Error(`${exposed.path} contains a private key, so it must be registered as secret`);
-    for (const { path } of files) await this.read(path);
+    await mapInGroups(files, ({ path }) => this.examine(path));
     await this.refuseForeignLinks(files);
     for (const operation of operations)
       await refuseLostAccess(candidates, primitiveId(operation.resource), () => this.host.listInputs(operation));
@@ -211,6 +219,7 @@ export class FileTasks {
       const skippedTests = await this.runValidators(operations, files, [...candidates, ...standIns], secrets);
       return { certificates, ...(skippedTests.length > 0 && { skippedTests }) };
     } finally {
+      this.destinations = new Destinations(this.reserved);
       await this.edits.setAsidePushed(files[0]?.rollout ?? "", pushed);
     }
   }
@@ -241,16 +250,13 @@ export class FileTasks {
     return skippedTests;
   }
 
-  private async toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {
-    const localFiles: LocalFile[] = [];
-    for (const file of files)
-      localFiles.push({
-        path: file.path,
-        content: await this.contentOf(file),
-        mode: file.mode,
-        ...(file.special ? { special: file.special, uid: 0, gid: 0 } : await resolveOwner(file)),
-      });
-    return localFiles;
+  private toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {
+    return mapInGroups(files, async (file) => ({
+      path: file.path,
+      content: await this.contentOf(file),
+      mode: file.mode,
+      ...(file.special ? { special: file.special, uid: 0, gid: 0 } : await resolveOwner(file)),
+    }));
   }
 
   /** Returns the content that this node installs. */
@@ -272,20 +278,27 @@ export class FileTasks {
     await this.refuseForeignLinks(files);
     await this.forgetAllExcept(Object.keys(record));
     const states = reload ? await this.edits.readStatesFor(reload.scope, reload.purpose) : [];
-    for (const path of preserve) await this.store.saveOriginal(path, await this.edits.originalOf(path, states));
+    await writeTogether(preserve, async (path, batch) =>
+      this.store.saveOriginal(path, await this.edits.originalOf(path, states), batch),
+    );
     await this.store.writeRecord(record);
     const originals = await this.readOriginals(restore);
     const replacements = new Map([...versions.map((file) => [file.path, file] as const), ...originals]);
     if (reload) await this.edits.saveOverwritten(replacements, this.knownHashes, reload.purpose);
-    for (const [index, file] of files.entries())
-      await this.keepUnknownContent(file.path, versions[index]?.content, file);
+    await this.keepUnknownContents(
+      files.map(({ path }) => path),
+      replacements,
+      files,
+    );
     for (const path of shielded) await createPrivateDirectory(path, this.reserved);
     await this.install(versions);
     this.managed = withFiles(this.managed, files);
-    for (const [path, original] of originals) {
-      await this.keepUnknownContent(path, original?.content);
-      await (original ? this.install([original]) : this.remove(path));
-    }
+    await this.keepUnknownContents([...originals.keys()], replacements);
+    await this.install([...originals.values()].filter((original) => original !== undefined));
+    await installFiles(
+      [...originals].flatMap(([path, original]) => (original ? [] : deletionOf(path))),
+      this.reserved,
+    );
     if (!reload) return {};
     const blocked = await this.edits.setAside(reload.scope, states, [...replacements.keys()], reload.purpose);
     return { hasEditsAside: await this.edits.hasSaved(), ...(Object.keys(blocked).length > 0 && { blocked }) };
@@ -306,15 +319,15 @@ export class FileTasks {
    * repeated after a failure.
    */
   private async forgetAllExcept(paths: readonly string[]): Promise<void> {
-    const dropped = Object.keys(await this.store.readRecord()).filter((path) => !paths.includes(path));
-    if (dropped.length === 0) return;
+    const dropped = new Set(Object.keys(await this.store.readRecord())).difference(new Set(paths));
+    if (dropped.size === 0) return;
     await this.store.keepOnly(paths);
     for (const path of dropped) {
       this.knownHashes.delete(path);
       this.deletedLabels.delete(path);
       this.hashes.forget(path);
       // A path that is no longer safe is left alone.
-      const destination = await checkDestination(path, this.reserved).catch(() => undefined);
+      const destination = await this.destinations.check(path).catch(() => undefined);
       if (destination) await removeLeftovers(dirname(path));
     }
   }
@@ -332,37 +345,59 @@ export class FileTasks {
     for (const { path, content } of files) this.knownHashes.set(path, contentHash(content));
   }
 
-  private async remove(path: string): Promise<void> {
-    if (!(await this.read(path))) return;
-    await rm(path);
-    await syncDirectory(dirname(path));
+  private async substitute(substitutions: readonly Substitution[]): Promise<void> {
+    const edits = new Map(substitutions.map(({ path, edit }) => [path, identify(edit)]));
+    const standIns = substitutions.map(({ path, standIn }) => standIn ?? deletionOf(path));
+    await installFiles(standIns, this.reserved, async (path) => {
+      if (identify(await this.read(path)) !== edits.get(path)) throw new Error(`${path} is being edited: try again`);
+    });
   }
 
   /**
-   * Saves a copy of the file unless its content is known to the cluster. An edit that is being rolled out is saved too,
-   * because a rollback would leave no other copy of it.
+   * Saves a copy of each file unless its content is known to the cluster. An edit that is being rolled out is saved too,
+   * because a rollback would leave no other copy of it. `versions` are those that will replace the files.
    */
-  private async keepUnknownContent(path: string, replacement?: Buffer, version?: ManagedFile): Promise<void> {
-    const file = await this.read(path);
-    if (!file || contentHash(file.content) === this.knownHashes.get(path)) return;
-    const copy = await this.store.keepReplaced(file, version?.version ?? 0);
-    this.knownHashes.set(path, contentHash(file.content));
-    if (replacement?.equals(file.content)) return;
-    const until = version?.secret ? `, until version ${version.version} is committed` : "";
-    this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}${until}`);
+  private async keepUnknownContents(
+    paths: readonly string[],
+    replacements: ReadonlyMap<string, LocalFile | undefined>,
+    versions: readonly ManagedFile[] = [],
+  ): Promise<void> {
+    const kept = await writeTogether(paths, async (path, batch) => {
+      const file = await this.read(path);
+      if (!file || identify(file) === this.knownHashes.get(path)) return [];
+      const version = findFile(versions, path);
+      const copy = await this.store.keepReplaced(file, version?.version ?? 0, batch);
+      const until = version?.secret ? `, until version ${version.version} is committed` : "";
+      if (!replacements.get(path)?.content.equals(file.content))
+        this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}${until}`);
+      return [{ path, hash: identify(file) }];
+    });
+    // Only now are the copies on disk.
+    for (const { path, hash } of kept.flat()) this.knownHashes.set(path, hash);
   }
 
-  /** Returns the file's content, owner, mode and label, or undefined if there is no file. Rejects if the path is unsafe. */
+  /** Returns the file's metadata, or undefined if there is no file. Rejects if the path is unsafe, or the file too large. */
+  private async examine(path: string): Promise<Stats | undefined> {
+    const { stats } = await this.destinations.check(path);
+    if (stats && stats.size > MAX_REPLACED_BYTES)
+      throw new Error(`${path} has ${stats.size} bytes: move it away first`);
+    return stats;
+  }
+
+  /** Returns the file's content, owner, mode and label, or undefined if there is no file. Rejects like `examine`. */
   private async read(path: string): Promise<LocalFile | undefined> {
-    const { stats } = await checkDestination(path, this.reserved);
+    const stats = await this.examine(path);
     if (!stats) return undefined;
-    if (stats.size > MAX_REPLACED_BYTES) throw new Error(`${path} has ${stats.size} bytes: move it away first`);
     const label = await readLabel(path);
     const file = { path, uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777, ...(label && { label }) };
     if (stats.isFile()) return { ...file, ...(await readModeAndAcl(path, stats)), content: await readFile(path) };
     const target = await readlink(path);
     return { ...file, content: linkContent(path, target), special: { kind: "link", target } };
   }
+}
+
+function deletionOf(path: string): LocalFile {
+  return { path, content: Buffer.alloc(0), uid: 0, gid: 0, mode: 0, special: { kind: "deleted" } };
 }
 
 /**

@@ -8,14 +8,15 @@
  * file gets the label of the one that it replaces. A new file inherits that of its directory through the subdirectory.
  */
 
-import { chmod, mkdir, open, rename, rm, symlink } from "node:fs/promises";
-import { basename, dirname, join, relative } from "node:path";
+import { mkdir, open, rename, rm, symlink } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import type { SpecialFile } from "../../core/cib/files/managed-files.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { removeAcl, writeAcl } from "../../linux/file-acl.js";
 import { readLabel, writeLabel } from "../../linux/file-label.js";
 import { syncDirectory } from "../store/durable-file.js";
-import { checkDestination } from "./destination.js";
+import { Batch, mapInGroups, writeTogether } from "./batch.js";
+import { Destinations } from "./destination.js";
 
 const STAGING_DIRECTORY = ".quorate-new";
 
@@ -34,14 +35,16 @@ export interface LocalFile {
 
 /**
  * Writes the files to their destinations. Calls must not overlap. Rejects with a message for the user; unless a rename
- * failed, no file has then changed.
+ * failed, no file has then changed. `beforeChange` is called just before each path changes, and may reject too.
  */
-export async function installFiles(files: readonly LocalFile[], reserved: readonly string[]): Promise<void> {
-  const deleted: LocalFile[] = [];
-  for (const file of files) {
-    const { stats } = await checkDestination(file.path, reserved);
-    if (stats && file.special?.kind === "deleted") deleted.push(file);
-  }
+export async function installFiles(
+  files: readonly LocalFile[],
+  reserved: readonly string[],
+  beforeChange?: (path: string) => Promise<void>,
+): Promise<void> {
+  const destinations = new Destinations(reserved);
+  const found = await mapInGroups(files, ({ path }) => destinations.check(path));
+  const deleted = files.filter(({ special }, index) => found[index]?.stats && special?.kind === "deleted");
   // A link comes after its target, because a server refuses to start with a dangling one.
   const written = [
     ...files.filter(({ special }) => !special),
@@ -49,18 +52,22 @@ export async function installFiles(files: readonly LocalFile[], reserved: readon
   ];
   const directories = [...new Set([...written, ...deleted].map(({ path }) => dirname(path)))];
   const removeStaged = () => Promise.all(directories.map(removeLeftovers));
+  const change = async (path: string, action: () => Promise<void>) => {
+    await beforeChange?.(path);
+    await writing(path, action);
+  };
   await removeStaged();
   try {
-    for (const file of written) await writing(file.path, () => stage(file, reserved));
-    for (const { path } of written) await writing(path, () => rename(stagedPath(path), path));
-    for (const { path } of deleted) await writing(path, () => rm(path, { force: true }));
+    await writeTogether(written, (file, batch) => writing(file.path, () => stage(file, destinations, batch)));
+    for (const { path } of written) await change(path, () => rename(stagedPath(path), path));
+    for (const { path } of deleted) await change(path, () => rm(path, { force: true }));
   } finally {
     await removeStaged();
   }
-  for (const directory of directories) await writing(directory, () => syncDirectory(directory));
+  await mapInGroups(directories, (directory) => writing(directory, () => syncDirectory(directory)));
 }
 
-/** Removes what an interrupted installation has left in a directory that has passed `checkDestination`. */
+/** Removes what an interrupted installation has left in a directory that has passed `Destinations.check`. */
 export async function removeLeftovers(directory: string): Promise<void> {
   // On a read-only file system the installation reports the error, with the name of the file.
   await rm(join(directory, STAGING_DIRECTORY), { recursive: true, force: true }).catch(() => undefined);
@@ -108,33 +115,23 @@ function typeOf(label: string): string | undefined {
   return label.split(/[:\0]/)[2];
 }
 
-/** Creates the directories from `existing` down to `directory`, with mode 755 whatever the umask. */
-export async function createDirectories(existing: string, directory: string): Promise<void> {
-  let parent = existing;
-  for (const name of relative(existing, directory).split("/").filter(Boolean)) {
-    const child = join(parent, name);
-    await mkdir(child, { recursive: true, mode: 0o755 });
-    await chmod(child, 0o755);
-    await syncDirectory(parent);
-    parent = child;
-  }
-}
-
 /** Creates the directory of `path` so that only root can enter it, unless it exists. */
 export async function createPrivateDirectory(path: string, reserved: readonly string[]): Promise<void> {
-  const { existingDirectory } = await checkDestination(path, reserved);
+  const { existingDirectory } = await new Destinations(reserved).check(path);
   const directory = dirname(path);
   if (existingDirectory === directory) return;
   await writing(path, async () => {
-    await createDirectories(existingDirectory, dirname(directory));
+    const batch = new Batch();
+    await batch.createDirectories(existingDirectory, dirname(directory));
     await mkdir(directory, { mode: 0o700 });
-    await syncDirectory(dirname(directory));
+    batch.noteChange(directory);
+    await batch.sync();
   });
 }
 
-async function stage(file: LocalFile, reserved: readonly string[]): Promise<void> {
-  const { existingDirectory } = await checkDestination(file.path, reserved);
-  await createDirectories(existingDirectory, dirname(file.path));
+async function stage(file: LocalFile, destinations: Destinations, batch: Batch): Promise<void> {
+  const { existingDirectory } = await destinations.check(file.path);
+  await batch.createDirectories(existingDirectory, dirname(file.path));
   await mkdir(dirname(stagedPath(file.path)), { recursive: true, mode: 0o700 });
   await createFile(stagedPath(file.path), file, (await readLabel(file.path)) ?? file.label);
 }

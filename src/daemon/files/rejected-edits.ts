@@ -10,18 +10,15 @@ import { findFile, type ManagedFile } from "../../core/cib/files/managed-files.j
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import { type RejectedEdit, rejectedCopyPath, rejectedIndexPath } from "../../formats/managed-files/rejected-edits.js";
 import { ignoreCodes } from "../../linux/errors.js";
-import { replaceFile, syncDirectory } from "../store/durable-file.js";
-import type { EditHost } from "./edit-host.js";
+import { replaceFile } from "../store/durable-file.js";
+import { type Batch, writeTogether } from "./batch.js";
+import type { EditHost, Substitution } from "./edit-host.js";
 import { identify } from "./edit-store.js";
-import { createDirectories, createFile, type LocalFile } from "./install.js";
+import { createFile, type LocalFile } from "./install.js";
 
-export interface PushedEdit {
-  readonly path: string;
+export interface PushedEdit extends Substitution {
   /** The rollout of the cluster's version. Undefined if the path is not managed. */
   readonly base: string | undefined;
-  /** Each is undefined for the absence of a file. */
-  readonly edit: LocalFile | undefined;
-  readonly standIn: LocalFile | undefined;
   /** `unloaded`: a running proxy has yet to load it. `unknown`: the resource is stopped, or cannot tell. */
   readonly state: "unloaded" | "loaded" | "unknown";
 }
@@ -38,18 +35,15 @@ export class RejectedEdits {
    */
   async begin(rollout: string, edits: readonly PushedEdit[]): Promise<void> {
     if (edits.length === 0) return;
-    for (const { path, edit } of edits) await this.saveCopy(path, edit);
-    const others = (await this.list()).filter(({ path }) => !edits.some((each) => each.path === path));
+    await writeTogether(edits, ({ path, edit }, batch) => this.saveCopy(path, edit, batch));
+    const paths = new Set(edits.map(({ path }) => path));
+    const others = (await this.list()).filter(({ path }) => !paths.has(path));
     const added = edits.map(({ path, base, edit, standIn, state }): RejectedEdit => {
       const entry = { path, rollout, base, pushed: identify(edit), standIn: identify(standIn), isOpen: true } as const;
       return state === "loaded" ? { ...entry, wasLoaded: true } : entry;
     });
     await this.store([...others, ...added]);
-    for (const { path, edit, standIn } of edits.filter(({ state }) => state === "unloaded")) {
-      if (identify(await this.host.read(path)) !== identify(edit))
-        throw new Error(`${path} is being edited: try again`);
-      await this.host.replace(path, standIn);
-    }
+    await this.host.substitute(edits.filter(({ state }) => state === "unloaded"));
   }
 
   /** Returns, by path, the contents (`identify`) of the edits that are saved for the rollout. */
@@ -104,15 +98,15 @@ export class RejectedEdits {
       : concluded;
   }
 
-  private async saveCopy(path: string, edit: LocalFile | undefined): Promise<void> {
+  private async saveCopy(path: string, edit: LocalFile | undefined, batch: Batch): Promise<void> {
     await this.drop(path, identify(edit));
     if (!edit) return;
     const copy = rejectedCopyPath(this.stateDirectory, path);
     const root = rejectedCopyPath(this.stateDirectory, "");
     await mkdir(root, { recursive: true, mode: 0o700 });
-    await createDirectories(root, dirname(copy));
+    await batch.createDirectories(root, dirname(copy));
     await createFile(copy, edit);
-    for (const directory of [dirname(copy), dirname(root)]) await syncDirectory(directory);
+    for (const created of [copy, root]) batch.noteChange(created);
   }
 
   /** Deletes the copy. Unless it has the content `known`, it joins the replaced copies, so that no text is lost. */

@@ -8,6 +8,12 @@ import { StateDirectoryError } from "./state-owner.js";
  * only the owner may read the file.
  */
 export async function replaceFile(path: string, content: string | Buffer, mode?: number): Promise<void> {
+  await replaceUnsynced(path, content, mode);
+  await syncDirectory(dirname(path));
+}
+
+/** Does the same as `replaceFile`, but leaves the sync of the directory to the caller. */
+export async function replaceUnsynced(path: string, content: string | Buffer, mode?: number): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.new`);
   try {
     await using file = await open(temporary, "w", 0o600);
@@ -19,7 +25,6 @@ export async function replaceFile(path: string, content: string | Buffer, mode?:
     await rm(temporary, { force: true });
     throw error;
   }
-  await syncDirectory(dirname(path));
 }
 
 /** Overwrites existing bytes in place, which needs no free disk space. */

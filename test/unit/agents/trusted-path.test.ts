@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { SAFE_FILE } from "../../../src/agents/builtin/programs.js";
 import { withPinnedPath } from "../../../src/agents/safe-path.js";
-import { examinePath, findUntrustedComponent } from "../../../src/agents/trusted-path.js";
-import { checkDestination } from "../../../src/daemon/files/destination.js";
+import { examinePath, findUntrustedComponent, type KnownDirectories } from "../../../src/agents/trusted-path.js";
+import { Destinations } from "../../../src/daemon/files/destination.js";
 import { ensurePrivateDirectory } from "../../../src/daemon/system/private-directory.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
@@ -19,7 +19,7 @@ const USES = {
   /** The file must exist. */
   run: async (path: string) => assert.equal(spawnSync(SAFE_FILE, ["trusted", path]).status, 0),
   /** No link and no shared directory, but the file itself may be anyone's. */
-  manage: (path: string) => checkDestination(path, []),
+  manage: (path: string) => new Destinations([]).check(path),
   /** Root may write to anyone's directory, but not through another user's link. */
   write: async (path: string) => withPinnedPath(path, { follow: true }, () => undefined),
   /** Only the directory counts. It is created, or loses its write permissions. */
@@ -92,3 +92,14 @@ test("modes, links and missing entries", (context) => checkLayouts(context, LAYO
 test("entries of another user", { skip: !IS_ROOT && "needs root" }, (context) =>
   checkLayouts(context, FOREIGN_LAYOUTS),
 );
+
+test("a pass over many files looks up their directory once, and each file by itself", async (context) => {
+  const directory = temporaryDirectory(context);
+  for (const name of ["safe", "open"]) writeFileSync(join(directory, name), "", { mode: 0o644 });
+  chmodSync(join(directory, "open"), 0o666);
+  const known: KnownDirectories = new Map();
+  const safe = await examinePath(join(directory, "safe"), undefined, known);
+  const open = await examinePath(join(directory, "open"), undefined, known);
+  assert.deepEqual([safe.untrusted, open.untrusted?.path], [undefined, join(directory, "open")]);
+  assert.equal(open.entries.at(-1), safe.entries.at(-2));
+});

@@ -10,6 +10,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { globMatcher } from "../../keepalived-files.js";
 import { findExposure } from "../../path-audit.js";
+import type { KnownDirectories } from "../../trusted-path.js";
 import { type AgentCall, failure, isShortage, waitUntil } from "../agent.js";
 import { startTimer } from "./requests.js";
 
@@ -106,6 +107,7 @@ export class SourceReader {
   private readonly stamps = new Map<string, string>();
   private readonly files = new Set<string>();
   private readonly directories = new Map<string, number>();
+  private readonly audited: KnownDirectories = new Map();
   private depth = 0;
   private bytesLeft = MAX_CONFIGURATION_BYTES;
   private lookupsLeft = Infinity;
@@ -199,7 +201,7 @@ export class SourceReader {
    * files, so their author must not be able to occupy it.
    */
   private async audit(path: string): Promise<void> {
-    if (this.exposed || !(await onDisk(this.call, () => findExposure(path)))) return;
+    if (this.exposed || !(await onDisk(this.call, () => findExposure(path, undefined, this.audited)))) return;
     this.exposed = path;
     this.bytesLeft = Math.min(this.bytesLeft, MAX_EXPOSED_BYTES);
     this.lookupsLeft = MAX_EXPOSED_LOOKUPS;

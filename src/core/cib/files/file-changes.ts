@@ -53,10 +53,12 @@ export function beginRollout(
   if (acceptedLosses.length > MAX_REPORTED || !acceptedLosses.every(isLossName))
     return invalid(`a rollout accepts up to ${MAX_REPORTED} losses, each of the form ${LOSS_NAME_SYNTAX}`);
   const candidates: ManagedFile[] = [];
+  const named = new Set<string>();
   for (const update of updates) {
     const candidate = buildCandidate(files, configuration, update, origin);
     if ("code" in candidate) return candidate;
-    if (candidates.some(({ path }) => path === update.path)) return invalid(`${update.path} is named twice`);
+    if (named.has(update.path)) return invalid(`${update.path} is named twice`);
+    named.add(update.path);
     candidates.push(candidate);
   }
   const after = withFiles(files.current, candidates);

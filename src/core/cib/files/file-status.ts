@@ -1,10 +1,10 @@
 /** The state of the managed files on each node, derived from its conditions. */
 
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import type { FileReport } from "../health/conditions.js";
 import type { ClusterStatus } from "../status.js";
-import { GROUP_READS, OTHERS_READ } from "./access.js";
+import { GROUP_READS, OTHERS_READ, type ShieldedFile } from "./access.js";
 import {
   findFile,
   type ManagedFile,
@@ -58,12 +58,14 @@ export interface Exposure {
   readonly privateOn: NodeName;
 }
 
+const indexShielded = memoize((files: readonly ShieldedFile[]) => new Map(files.map((file) => [file.path, file])));
+
 /** Returns how the readers of `file` differ between the members, or undefined if they do not. */
 export function findExposedCopies(file: ManagedFile, status: ClusterStatus): Exposure | undefined {
   const copies = sortedKeys(status.nodes).flatMap((node) => {
     const report = status.nodes[node]?.state === "member" ? status.nodes[node].conditions?.files : undefined;
     if (!report?.shielded || !hasInstalled(report, file)) return [];
-    const { mode } = report.shielded.find(({ path }) => path === file.path) ?? file;
+    const { mode } = indexShielded(report.shielded).get(file.path) ?? file;
     return [{ node, readers: mode & file.mode & (GROUP_READS | OTHERS_READ) }];
   });
   const [strictest] = copies.toSorted((a, b) => a.readers - b.readers);
@@ -87,11 +89,11 @@ export type RolloutProgress =
  * nothing. Like an offline node, it catches up later, and does not take over until then.
  */
 export function rolloutMembers({ current, rollout }: ManagedFiles, status: ClusterStatus): NodeName[] {
-  const wanted = withFiles(current, rollout?.files ?? []).filter(({ path }) => findFile(current, path));
   const lacksValues = (node: NodeName) => {
     const { files: report, installing } = status.nodes[node]?.conditions ?? {};
     // A missing value may be unused, so the node must also have failed to install the file.
     if (!report?.error || installing !== undefined) return false;
+    const wanted = withFiles(current, rollout?.files ?? []).filter(({ path }) => findFile(current, path));
     return wanted.some((file) => !Object.hasOwn(report.installed, file.path) && missingValues(file, node).length > 0);
   };
   return sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member" && !lacksValues(node));

@@ -5,7 +5,7 @@
 
 import { unlessThrown } from "../../model/invariant.js";
 import type { ResourceId } from "../../model/names.js";
-import { mapValues } from "../../model/records.js";
+import { mapValues, memoize } from "../../model/records.js";
 import { shellQuote } from "../../model/shell.js";
 import type { Values } from "../configuration.js";
 import { listPaths, type ManagedFile } from "./managed-files.js";
@@ -62,9 +62,10 @@ export interface UnloadedReport {
  */
 export function unmanagedChanges(state: LoadState, managed: readonly string[]): UnloadedChange[] {
   if (state.kind !== "known") return [];
+  const managedPaths = new Set(managed);
   return state.changes.filter(({ path, kind, type }) => {
     const isRenewal = type === "certificate" && (kind === "changed" || path.endsWith(".ocsp"));
-    return !managed.includes(path) && !isRenewal && kind !== "missing";
+    return !managedPaths.has(path) && !isRenewal && kind !== "missing";
   });
 }
 
@@ -72,16 +73,25 @@ export function isDeletion({ kind }: UnloadedChange): boolean {
   return kind === "removed" || kind === "missing";
 }
 
+/** A rollout looks up each of its paths. */
+const indexOf = memoize((state: LoadState) => ({
+  loaded: new Set(state.kind === "known" ? state.loaded : []),
+  changes: Map.groupBy(state.kind === "known" ? state.changes : [], ({ path }) => path),
+}));
+
 /** Returns the unloaded change of a path, if any of the resources reports one. */
 export function findChange(readers: readonly ReaderState[], path: string): UnloadedChange | undefined {
-  return readers
-    .flatMap(({ state }) => (state.kind === "known" ? state.changes : []))
-    .find((each) => each.path === path);
+  return readers.flatMap(({ state }) => indexOf(state).changes.get(path) ?? [])[0];
+}
+
+/** Returns whether any of the resources has loaded the present content of the path. */
+export function isLoaded(readers: readonly ReaderState[], path: string): boolean {
+  return readers.some(({ state }) => indexOf(state).loaded.has(path));
 }
 
 /** Returns whether an edit of the managed file, if it has one, is new to the resources. A loaded edit must stay loaded. */
 export function isUnloadedEdit({ path, resources }: ManagedFile, readers: readonly ReaderState[]): boolean {
-  if (readers.some(({ state }) => state.kind === "known" && state.loaded.includes(path))) return false;
+  if (isLoaded(readers, path)) return false;
   return findChange(readers, path) !== undefined || readers.some(({ resource }) => resources.includes(resource));
 }
 

@@ -7,11 +7,13 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { type FileHandle, open as openFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { CHUNK_BYTES, chunksOf } from "../../../../src/core/protocol/content-chunks.js";
@@ -20,7 +22,7 @@ import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
 import { refuseLostAccess } from "../../../../src/daemon/files/readers.js";
 import { validationOperation } from "../../../../src/daemon/files/validator.js";
 import { chunkOf, isCertificateFile, linkContent, toFileData } from "../../../../src/formats/managed-files/content.js";
-import { readAcl } from "../../../../src/linux/file-acl.js";
+import { readAcl, writeAcl } from "../../../../src/linux/file-acl.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { grantOneUser } from "./acl.js";
 import { localFile, managedFile } from "./local-file.js";
@@ -300,4 +302,39 @@ test("a candidate is rejected only if workers lose a file that they read for eac
   await validate(0, "readable");
   await validate(1, "unreadable");
   await validate(1);
+});
+
+test("a directory that many files share is synced once", async (context) => {
+  const { at, store, write } = setUp(context);
+  const template = managedFile("", "new");
+  const files = Array.from({ length: 6 }, (_, index) => ({ ...template, path: at(`${index}`) }));
+  const paths = files.map(({ path }) => path);
+  for (const path of paths) writeFileSync(path, "old");
+  await using anyHandle = await openFile(at(""));
+  const synced: string[] = [];
+  context.mock.method(Object.getPrototypeOf(anyHandle), "sync", async function (this: FileHandle) {
+    synced.push(readlinkSync(`/proc/self/fd/${this.fd}`));
+  });
+  assert.deepEqual(await write({ files, preserve: paths }), {});
+  const shared = [at(""), join(store, "originals"), join(store, "replaced"), join(store, "replaced", at(""))];
+  const counts = shared.map((directory) => synced.filter((path) => path === realpathSync(directory)).length);
+  assert.deepEqual(counts, [1, 1, 1, 1]);
+});
+
+test("each task examines the directories again", async (context) => {
+  const { at, tasks } = setUp(context);
+  assert.deepEqual(await tasks.run({ kind: "read", path: at("file") }), {});
+  chmodSync(at(""), 0o777);
+  assert.match((await tasks.run({ kind: "read", path: at("file") })).error ?? "", /users other than root can write/);
+});
+
+test("a long ACL is read whole", async (context) => {
+  const path = setUp(context).at("file");
+  writeFileSync(path, "");
+  const users = Array.from({ length: 40 }, () => [0x02, 4, process.getuid?.() ?? 0]);
+  const entries = [[0x01, 6], ...users, [0x04, 0], [0x10, 4], [0x20, 0]];
+  const words = entries.flatMap(([tag = 0, bits = 0, id = 0xffffffff]) => [tag | (bits << 16), id]);
+  const acl = Buffer.from(Uint32Array.of(2, ...words).buffer).toString("latin1");
+  await writeAcl(path, acl);
+  assert.equal(await readAcl(path), acl);
 });

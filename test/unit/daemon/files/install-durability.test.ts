@@ -12,7 +12,7 @@ test("syncs all files before it renames one, and the directory afterwards", asyn
   const files = ["a", "b"].map((name) => localFile(join(root, name), `text of ${name}`));
   const anyHandle = await open(root);
   await anyHandle.close();
-  const syncs: object[] = [];
+  const syncs: { readonly synced: string; readonly installed: readonly string[] }[] = [];
   context.mock.method(Object.getPrototypeOf(anyHandle), "sync", async function (this: FileHandle) {
     const target = readlinkSync(`/proc/self/fd/${this.fd}`);
     syncs.push({
@@ -21,9 +21,14 @@ test("syncs all files before it renames one, and the directory afterwards", asyn
     });
   });
   await installFiles(files, []);
-  assert.deepEqual(syncs, [
-    { synced: "text of a", installed: [] },
-    { synced: "text of b", installed: [] },
-    { synced: "the directory", installed: ["a", "b"] },
-  ]);
+  // The files are synced at the same time.
+  const [first, second] = syncs.slice(0, 2).toSorted((a, b) => a.synced.localeCompare(b.synced));
+  assert.deepEqual(
+    [first, second, ...syncs.slice(2)],
+    [
+      { synced: "text of a", installed: [] },
+      { synced: "text of b", installed: [] },
+      { synced: "the directory", installed: ["a", "b"] },
+    ],
+  );
 });

@@ -79,3 +79,13 @@ test("creates a missing directory for root only, and leaves an existing one alon
   const modes = ["open", "new", "new/private"].map((name) => statSync(join(root, name)).mode & 0o777);
   assert.deepEqual(modes, [0o755, 0o755, 0o700]);
 });
+
+test("a file stays if the caller objects just before its change", async (context) => {
+  const root = temporaryDirectory(context);
+  const files = ["a", "b"].map((name) => localFile(join(root, name), "new"));
+  for (const { path } of files) writeFileSync(path, "old");
+  const object = async (path: string) => assert.notEqual(path, join(root, "b"));
+  await assert.rejects(installFiles(files, [], object), assert.AssertionError);
+  const texts = readdirSync(root).map((name) => readFileSync(join(root, name), "utf8"));
+  assert.deepEqual(texts, ["new", "old"]);
+});
