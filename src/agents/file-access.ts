@@ -28,9 +28,12 @@ export async function readDirectories(directory: string): Promise<Access[]> {
 }
 
 /** Returns the permissions along the real path of a regular file, or undefined if there is no such file. */
-export async function readPathAccess(file: string): Promise<Required<PathAccess> | undefined> {
+export async function readPathAccess(
+  file: string,
+  directoriesOf = readDirectories,
+): Promise<Required<PathAccess> | undefined> {
   const path = await realpath(file).catch(ignoreCodes("ENOENT", "ENOTDIR"));
   const stats = path === undefined ? undefined : await stat(path);
   if (path === undefined || !stats?.isFile()) return undefined;
-  return { directories: await readDirectories(dirname(path)), file: await readAccess(path, stats) };
+  return { directories: await directoriesOf(dirname(path)), file: await readAccess(path, stats) };
 }

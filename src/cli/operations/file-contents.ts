@@ -7,14 +7,16 @@ import {
   NO_FILES,
 } from "../../core/cib/files/managed-files.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
-import { batchChunks, chunksOf } from "../../core/protocol/content-chunks.js";
+import { batchChunks, type Chunk, chunksOf } from "../../core/protocol/content-chunks.js";
 import { chunkOf, contentHash, toFileData } from "../../formats/managed-files/content.js";
-import { CommandError } from "../common/command-error.js";
+import { CommandError, ignoring } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 export class FileContents {
   /** By hash. */
   private readonly added = new Map<string, Buffer>();
+  /** By hash, the contents of the last `prefetch`. */
+  private fetched = new Map<string, Buffer>();
 
   constructor(private readonly exchange: (request: Request) => Promise<Response>) {}
 
@@ -27,7 +29,7 @@ export class FileContents {
 
   /** Sends the added contents that `request` names. */
   async sendFor(request: Request): Promise<void> {
-    const chunks = [...new Map(contentsOf(request).map((each) => [each.hash, each])).values()].flatMap(chunksOf);
+    const chunks = distinct(contentsOf(request)).flatMap(chunksOf);
     for (const batch of batchChunks(chunks.filter(({ hash }) => this.added.has(hash))))
       await this.exchange({
         kind: "store-contents",
@@ -35,25 +37,44 @@ export class FileContents {
       });
   }
 
+  /** Fetches many contents with few requests, so that `read` has them. It leaves any error for `read` to report. */
+  async prefetch(files: readonly ContentRef[]): Promise<void> {
+    const wanted = files.filter(({ hash }) => !this.added.has(hash));
+    this.fetched = (await this.fetch(wanted).catch(ignoring())) ?? new Map();
+  }
+
+  /** Returns, by hash, the contents that this node has intact. */
+  private async fetch(files: readonly ContentRef[]): Promise<Map<string, Buffer>> {
+    const received: Chunk[] = [];
+    for (const chunks of batchChunks(distinct(files).flatMap(chunksOf))) {
+      const response = await this.exchange({ kind: "read-contents", chunks });
+      if (response.kind === "contents") received.push(...response.chunks);
+    }
+    const chunksByHash = Map.groupBy(received, ({ hash }) => hash);
+    const contents = distinct(files).map(({ hash }) => {
+      const parts = (chunksByHash.get(hash) ?? []).map(({ data }) => Buffer.from(data, "base64"));
+      return [hash, Buffer.concat(parts)] as const;
+    });
+    return new Map(contents.filter(([hash, content]) => contentHash(content) === hash));
+  }
+
   /**
    * Returns an added content, or one of the cluster's. Throws CommandError if this node lacks it. Only root may read
    * it.
    */
   async read(file: Pick<ManagedFile, "path" | "hash" | "size">): Promise<Buffer> {
-    const added = this.added.get(file.hash);
-    if (added) return added;
-    const parts: Buffer[] = [];
-    for (const chunk of chunksOf(file)) {
-      const response = await this.exchange({ kind: "read-contents", chunks: [chunk] });
-      if (response.kind === "contents") parts.push(...response.chunks.map(({ data }) => Buffer.from(data, "base64")));
-    }
-    const content = Buffer.concat(parts);
-    if (contentHash(content) === file.hash) return content;
+    const { hash } = file;
+    const content = this.added.get(hash) ?? this.fetched.get(hash) ?? (await this.fetch([file])).get(hash);
+    if (content) return content;
     throw new CommandError(
       ExitCode.temporary,
       `this node does not have the content of ${file.path}: try again later, or use another node`,
     );
   }
+}
+
+function distinct(contents: readonly ContentRef[]): ContentRef[] {
+  return [...new Map(contents.map((each) => [each.hash, each])).values()];
 }
 
 function contentsOf(request: Request): readonly ContentRef[] {

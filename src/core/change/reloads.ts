@@ -88,15 +88,15 @@ function shortenedDrains(
   });
 }
 
-/** Returns the primitives that the change reloads. */
+/** Returns the primitives that the change reloads, each once. */
 export function reloadedResources({ revision: { configuration, files } }: ClusterState, change: Change): ResourceId[] {
   const updates = change.kind === "roll-out-files" ? change.files : [];
   const registered = updates.flatMap(
     ({ path, settings }) => (settings ?? findFile(files?.current ?? [], path))?.resources ?? [],
   );
-  return (change.kind === "reload" ? [change.resource] : registered)
-    .map((id) => findReloadTarget(configuration, id))
-    .filter((target) => typeof target === "string");
+  const named = new Set(change.kind === "reload" ? [change.resource] : registered);
+  const targets = [...named].map((id) => findReloadTarget(configuration, id));
+  return [...new Set(targets.filter((target) => typeof target === "string"))];
 }
 
 /** Returns a warning for each node on which the change starts a resource whose managed files have been edited there. */

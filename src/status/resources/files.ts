@@ -52,8 +52,8 @@ export function fileRows({ revision: { files = NO_FILES }, status, membership }:
  * milliseconds since 1970. Files that are being rolled out are in flux, and have no problems.
  */
 export function fileProblems(state: ClusterState, now: number): FileProblem[] {
-  const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
-  const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
+  const changing = state.revision.files?.rollout?.files ?? [];
+  const rows = fileRows(state).filter(({ path }) => !findFile(changing, path));
   const unloaded = findUnloaded(state);
   const isUnloaded = ({ kind, node, path }: FileProblem) =>
     kind === "drifted" && unloaded.some((each) => each.node === node && each.paths.includes(path));

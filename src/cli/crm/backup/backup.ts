@@ -88,6 +88,7 @@ async function collectFiles(session: Session, files: ManagedFiles | undefined) {
     contents[file.hash] = (await session.contents.read(file)).toString("base64");
     return true;
   };
+  await session.contents.prefetch([...(files?.current ?? []), ...(files?.previous ?? [])]);
   for (const file of files?.current ?? []) await save(file);
   const previous: ManagedFile[] = [];
   for (const file of files?.previous ?? []) {

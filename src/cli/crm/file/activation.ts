@@ -9,8 +9,10 @@ import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { memberNames } from "../../../core/cluster/membership/view.js";
 import { at } from "../../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { memoize } from "../../../core/model/records.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ProxyInput } from "../../../core/protocol/file-tasks.js";
 import { standbysFirst } from "../../../core/resources/scheduler/reload-order.js";
 import type { FileRow } from "../../../status/resources/files.js";
 import type { Session } from "../../operations/session.js";
@@ -104,9 +106,12 @@ async function findReaders(session: Session, state: ClusterState, resource: Reso
   });
 }
 
+const pathsIn = memoize(
+  (files: readonly ProxyInput[]) => new Set(files.flatMap(({ path, realPath }) => [path, realPath])),
+);
+
 function findUse({ inputs, isRunning }: Reader, path: string): Use {
-  const isUnlisted =
-    inputs?.kind === "listed" && !inputs.files.some((file) => [file.path, file.realPath].includes(path));
+  const isUnlisted = inputs?.kind === "listed" && !pathsIn(inputs.files).has(path);
   if (isUnlisted && inputs.isComplete) return { kind: "unread" };
   if (!isRunning) return { kind: "stopped" };
   if (isUnlisted) return { kind: "unknown", reason: INCOMPLETE_REASON };

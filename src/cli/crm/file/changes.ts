@@ -151,7 +151,8 @@ async function pushSelected(call: Invocation, state: ClusterState, files: readon
   if (proposal.updates.length === 0)
     return endWithoutRollout(call, state, files, "nothing to push: the cluster already has this content");
   if (options.from !== undefined) return rollOut(call, edits, undefined, renewalOf(call, files, state.self));
-  const edited = files.filter(({ path }) => edits.some((edit) => edit.path === path && !edit.data?.special));
+  const editedPaths = new Set(edits.flatMap(({ path, data }) => (data?.special ? [] : path)));
+  const edited = files.filter(({ path }) => editedPaths.has(path));
   return rollOutEdits(call, state, proposal, renewalOf(call, edited, state.self));
 }
 

@@ -9,12 +9,16 @@ import type { ProxyInput } from "../../../core/protocol/file-tasks.js";
 import { contentHash, isCertificateFile } from "../../../formats/managed-files/content.js";
 import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { CommandError } from "../../common/command-error.js";
+import { mapConcurrently } from "../../common/concurrency.js";
 import { readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import { type NodeInputs, queryInputs } from "./inputs.js";
 import { managedFiles } from "./paths.js";
 import type { FileQuota } from "./quota.js";
 import { readLocalEntry } from "./sources.js";
+
+/** A node reads 16 files at a time for all its clients, and each examination asks every node. */
+const MAX_READS = 4;
 
 export interface ProposedFile {
   readonly kind: "proposed";
@@ -58,15 +62,13 @@ export async function discoverFiles(
   // That user would choose which of root's files are copied.
   if (own.exposedPath) return { proxy, kind: "unknown", reason: `another user can change ${own.exposedPath}` };
   const isRegistered = (path: string) => findFile(managedFiles(state), path)?.resources.includes(proxy) === true;
-  const findings = new Map<string, ProposedFile | OmittedFile>();
-  for (const input of own.files) {
-    if (isRegistered(input.path) && isRegistered(input.realPath)) continue;
-    for (const finding of await examineInput(session, state, input)) {
-      if (isRegistered(finding.path)) continue;
-      findings.set(finding.path, finding);
-      if (finding.kind === "proposed") await quota?.reserve([finding.path]);
-    }
-  }
+  const unregistered = own.files.filter(({ path, realPath }) => !isRegistered(path) || !isRegistered(realPath));
+  const found = await mapConcurrently(unregistered, MAX_READS, async (input) => {
+    const news = (await examineInput(session, state, input)).filter(({ path }) => !isRegistered(path));
+    for (const { kind, path } of news) if (kind === "proposed") await quota?.reserve([path]);
+    return news;
+  });
+  const findings = new Map(found.flat().map((finding) => [finding.path, finding]));
   const all = [...findings.values(), ...findReadElsewhere(state, own.files, answers)];
   return {
     proxy,

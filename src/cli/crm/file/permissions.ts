@@ -2,7 +2,14 @@
 
 import { dirname } from "node:path";
 import { readDirectories, readPathAccess } from "../../../agents/file-access.js";
-import { canRead, modeWithoutAcl, narrowAccess, OTHERS_READ, type PathAccess } from "../../../core/cib/files/access.js";
+import {
+  type Access,
+  canRead,
+  modeWithoutAcl,
+  narrowAccess,
+  OTHERS_READ,
+  type PathAccess,
+} from "../../../core/cib/files/access.js";
 import { settingsAfterRollback } from "../../../core/cib/files/file-changes.js";
 import { type FileSettings, type ManagedFile, NO_FILES } from "../../../core/cib/files/managed-files.js";
 import { shellQuote } from "../../../core/model/shell.js";
@@ -19,6 +26,22 @@ const UNKNOWN_ID = -1;
 /** Stands for a source that is no file, such as a pipe. */
 const PRIVATE: Required<PathAccess> = { directories: [], file: { uid: 0, gid: 0, mode: 0o600, entries: [] } };
 
+/** The answers about accounts and directories. Hundreds of files share a few, and each account costs a process. */
+export class Lookups {
+  private readonly outputs = new Map<string, Promise<string>>();
+  private readonly directories = new Map<string, Promise<Access[]>>();
+
+  readonly directoriesOf = (path: string): Promise<Access[]> =>
+    this.directories.getOrInsertComputed(path, readDirectories);
+
+  /** Returns the output of a program. It runs only for the first call with this `key`. */
+  printedBy([program = "", ...args]: readonly string[], key = [program, ...args].join(" ")): Promise<string> {
+    return this.outputs.getOrInsertComputed(key, async () =>
+      (await runProcess(program, args)).stdout.toString().trim(),
+    );
+  }
+}
+
 /** The permissions that limit a new version. */
 export interface Originals {
   /** The permissions of the managed path on this node. */
@@ -30,13 +53,19 @@ export interface Originals {
  * Returns the originals of a version that is read from `sources`, or else from `path`. As with cp(1), sources count only
  * for a new file: one that exists or is managed has permissions that the administrator has chosen for its readers.
  */
-export async function readOriginals(path: string, sources: readonly string[], isManaged: boolean): Promise<Originals> {
+export async function readOriginals(
+  lookups: Lookups,
+  path: string,
+  sources: readonly string[],
+  isManaged: boolean,
+): Promise<Originals> {
   try {
-    const existing = isManaged && sources.length > 0 ? undefined : await readPathAccess(path);
+    const existing = isManaged && sources.length > 0 ? undefined : await readPathAccess(path, lookups.directoriesOf);
     if (existing) return { own: existing, sources: [] };
-    const read = async (source: string) => (source !== "-" && (await readPathAccess(source))) || PRIVATE;
+    const read = async (source: string) =>
+      (source !== "-" && (await readPathAccess(source, lookups.directoriesOf))) || PRIVATE;
     return {
-      own: { directories: await readDirectories(dirname(path)) },
+      own: { directories: await lookups.directoriesOf(dirname(path)) },
       sources: isManaged ? [] : await Promise.all(sources.map(read)),
     };
   } catch (error) {
@@ -45,10 +74,17 @@ export async function readOriginals(path: string, sources: readonly string[], is
 }
 
 /** Returns the owner and the mode of a path that becomes managed. A new file belongs to root. */
-export async function defaultOwnership(path: string, { own, sources }: Originals): Promise<Ownership> {
+export async function defaultOwnership(
+  lookups: Lookups,
+  path: string,
+  { own, sources }: Originals,
+): Promise<Ownership> {
   if (!own.file)
     return { owner: "root", group: "root", mode: sources.reduce((all, { file }) => all & (file.mode | 0o600), 0o644) };
-  const names = await printedBy("stat", "--dereference", "--format", "%U:%G", "--", path);
+  const names = await lookups.printedBy(
+    ["stat", "--dereference", "--format", "%U:%G", "--", path],
+    `${own.file.uid}:${own.file.gid}`,
+  );
   const [owner = "", group = ""] = names.split(":");
   return { owner, group, mode: modeWithoutAcl(own.file) & 0o777 };
 }
@@ -59,16 +95,17 @@ export async function defaultOwnership(path: string, { own, sources }: Originals
  */
 export async function narrowSettings(
   session: Session,
+  lookups: Lookups,
   path: string,
   settings: FileSettings,
   { own, sources }: Originals,
   named: { readonly owner?: string; readonly group?: string } = {},
 ): Promise<FileSettings> {
   const originals = [own, ...sources];
-  const keepsOwner = named.owner !== undefined || (await isReader(settings.owner, originals));
+  const keepsOwner = named.owner !== undefined || (await isReader(lookups, settings.owner, originals));
   const narrowed = {
     ...settings,
-    ...(await narrowGroup(settings, originals, named.group !== undefined)),
+    ...(await narrowGroup(lookups, settings, originals, named.group !== undefined)),
     ...(!keepsOwner && { owner: "root" }),
   };
   const losesAcl = own.file !== undefined && own.file.entries.length > 0 && !(narrowed.mode & OTHERS_READ);
@@ -97,34 +134,31 @@ export function warnOfRollbackSettings(
 
 /** The group of a private directory above the managed path may take the place of the file's own. */
 async function narrowGroup(
+  lookups: Lookups,
   { group, mode }: Ownership,
   originals: readonly PathAccess[],
   isNamed: boolean,
 ): Promise<Omit<Ownership, "owner">> {
   if (narrowAccess({ gid: UNKNOWN_ID, mode }, originals).mode === mode) return { group, mode };
   if (isNamed) return { group, mode: mode & ~0o7 };
-  const gid = group === "root" ? 0 : Number((await lookUpGroup(group))[2] ?? UNKNOWN_ID);
+  const gid = group === "root" ? 0 : Number((await lookUpGroup(lookups, group))[2] ?? UNKNOWN_ID);
   const substitutes = originals[0]?.directories.map((directory) => directory.gid);
   const narrowed = narrowAccess({ gid, mode }, originals, substitutes);
-  const name = narrowed.gid === gid ? group : (await lookUpGroup(String(narrowed.gid)))[0];
+  const name = narrowed.gid === gid ? group : (await lookUpGroup(lookups, String(narrowed.gid)))[0];
   return name ? { group: name, mode: narrowed.mode } : { group, mode: mode & ~0o77 };
 }
 
-async function isReader(user: string, originals: readonly PathAccess[]): Promise<boolean> {
+async function isReader(lookups: Lookups, user: string, originals: readonly PathAccess[]): Promise<boolean> {
   const isPublic = narrowAccess({ gid: UNKNOWN_ID, mode: OTHERS_READ }, originals).mode === OTHERS_READ;
   if (user === "root" || isPublic) return true;
-  const uid = await printedBy("id", "--user", "--", user);
+  const uid = await lookups.printedBy(["id", "--user", "--", user]);
   if (uid === "") return true;
-  const gids = (await printedBy("id", "--groups", "--", user)).split(" ").map(Number);
+  const gids = (await lookups.printedBy(["id", "--groups", "--", user])).split(" ").map(Number);
   return originals.every((original) => canRead({ uid: Number(uid), gids }, original));
 }
 
-async function lookUpGroup(key: string): Promise<string[]> {
-  return (await printedBy("getent", "group", "--", key)).split(":");
-}
-
-async function printedBy(program: string, ...args: string[]): Promise<string> {
-  return (await runProcess(program, args)).stdout.toString().trim();
+async function lookUpGroup(lookups: Lookups, key: string): Promise<string[]> {
+  return (await lookups.printedBy(["getent", "group", "--", key])).split(":");
 }
 
 function describe({ owner, group, mode }: Ownership): string {

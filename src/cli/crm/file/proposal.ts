@@ -111,8 +111,12 @@ async function propose(
 ): Promise<Proposal> {
   const added = new Map(listings.flatMap(({ proposed }) => proposed).map((file) => [file.path, file]));
   const updates = edits.filter(({ path }) => !added.has(path));
+  const readersOf = Map.groupBy(
+    listings.flatMap(({ proxy, proposed }) => proposed.map(({ path }) => ({ path, proxy }))),
+    ({ path }) => path,
+  );
   for (const { path, isSecret } of added.values()) {
-    const readers = listings.filter(({ proposed }) => proposed.some((file) => file.path === path));
+    const readers = readersOf.get(path) ?? [];
     const resource = [...(findFile(managedFiles(state), path)?.resources ?? []), ...readers.map(({ proxy }) => proxy)];
     updates.push(await registration(session, state, path, [], { resource, secret: isSecret }));
   }

@@ -73,11 +73,13 @@ export async function showFile({ args, options, session }: Invocation): Promise<
 
 export async function diffFiles({ args, options, session }: Invocation): Promise<number> {
   const state = await clusterState(session);
-  const hasPrevious = ({ path }: ManagedFile) => findFile(state.revision.files?.previous ?? [], path) !== undefined;
+  const findPrevious = (path: string) => findFile(state.revision.files?.previous ?? [], path);
   const named = selectFiles(state, args);
   const files = options.previous
-    ? named.filter((file) => args.length > 0 || hasPrevious(file))
+    ? named.filter(({ path }) => args.length > 0 || findPrevious(path))
     : withLinkTargets(state, named);
+  const earlier = options.previous ? files.flatMap(({ path }) => findPrevious(path) ?? []) : [];
+  await session.contents.prefetch([...files, ...earlier]);
   const lines: string[] = [];
   for (const file of files) lines.push(...(await (options.previous ? lastChange : localChange)(session, state, file)));
   session.print(lines);

@@ -12,7 +12,7 @@ import {
   type ManagedFile,
 } from "../../../core/cib/files/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
-import { pick } from "../../../core/model/records.js";
+import { memoize, pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { containsPrivateKey } from "../../../formats/managed-files/content.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -21,9 +21,12 @@ import { requireResource } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { managedFiles } from "./paths.js";
-import { defaultOwnership, narrowSettings, readOriginals } from "./permissions.js";
+import { defaultOwnership, Lookups, narrowSettings, readOriginals } from "./permissions.js";
 import { type Entry, readContent, readLocalEntry } from "./sources.js";
 import { applyTemplateOptions, checkValues, templateOfEdit } from "./templates.js";
+
+/** Each command reads the state anew, so no answer outlasts its command. */
+const lookupsFor = memoize((_: ClusterState) => new Lookups());
 
 /** Returns the update that starts managing a path or changes its settings. `options` are those of `crm file add`. */
 export async function registration(
@@ -41,15 +44,16 @@ export async function registration(
   if (entry.special?.kind === "deleted")
     throw new CommandError(ExitCode.noInput, `cannot read ${path}: there is no such file`);
   if (entry.special && template) throw usageError(`${path} is a symbolic link: make its target a template instead`);
-  const originals = await readOriginals(path, sources, current !== undefined);
-  const base = current ?? { ...(await defaultOwnership(path, originals)), secret: false, resources: [] };
+  const lookups = lookupsFor(state);
+  const originals = await readOriginals(lookups, path, sources, current !== undefined);
+  const base = current ?? { ...(await defaultOwnership(lookups, path, originals)), secret: false, resources: [] };
   const requested = applyOptions(settingsOf(base), options);
   const secured = secure(session, path, requested, entry.content);
   if (options.mode !== undefined && secured.mode !== requested.mode)
     throw usageError(`${path} is secret, so others must have no access: use --mode ${secured.mode.toString(8)}`);
   const named = options.owner === undefined ? {} : parseOwner(String(options.owner));
   const isFinal = options.mode !== undefined || entry.special !== undefined;
-  const settings = isFinal ? secured : await narrowSettings(session, path, secured, originals, named);
+  const settings = isFinal ? secured : await narrowSettings(session, lookups, path, secured, originals, named);
   const resources = [...new Set(settings.resources.map((id) => requireResource(state, id, "server")))];
   if (resources.length === 0) session.warn(`without --resource, nothing validates ${path} or is reloaded for it`);
   return { path, settings: { ...settings, resources }, data: addContent(session, state, path, entry, template) };
@@ -70,9 +74,10 @@ export async function findEdit(
   if (file.special?.kind === "link" && !entry.special)
     session.warn(`${path} is no longer a link to ${linkTarget(file)}, so it becomes a file of its own on all nodes`);
   const secured = secure(session, path, settingsOf(file), entry.content);
+  const lookups = lookupsFor(state);
   const settings = entry.special
     ? secured
-    : await narrowSettings(session, path, secured, await readOriginals(path, sources, true));
+    : await narrowSettings(session, lookups, path, secured, await readOriginals(lookups, path, sources, true));
   return [{ path, data, ...(!deepEqual(settings, settingsOf(file)) && { settings }) }];
 }
 

@@ -19,6 +19,8 @@ export async function findTouches(
   before: ClusterState,
   updates: readonly FileUpdate[],
 ): Promise<Touch[]> {
+  const replaced = updates.flatMap(({ path }) => findFile(before.revision.files?.current ?? [], path) ?? []);
+  await session.contents.prefetch(replaced.filter(({ secret, expires }) => !secret && expires === undefined));
   const touches: Touch[][] = [];
   // Only root may read the contents.
   for (const update of updates)
