@@ -13,7 +13,7 @@ const PROMPT = "$ ";
 /** Standard output becomes the picture. Setup and waiting write to standard error. */
 const SESSION = `
 set -e
-show() { echo "${PROMPT}$*"; on lb1 env NO_COLOR=1 script -qec "$*" /dev/null </dev/null; }
+show() { echo "${PROMPT}$*"; on lb1 env NO_COLOR=1 TERM=dumb script -qec "$*" /dev/null </dev/null; }
 {
   join_command=$(on lb1 crm cluster init --yes --name web)
   on lb2 $join_command

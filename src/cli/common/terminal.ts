@@ -1,11 +1,16 @@
 /** The standard streams of a command. */
 
+import { readFileSync } from "node:fs";
 import { isatty } from "node:tty";
 import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { formatOutput, type Output } from "./output.js";
+import { Progress } from "./progress.js";
 
 export interface Terminal {
   readonly isTty: boolean;
+  /** Absent unless a person is watching. */
+  readonly progress?: Progress | undefined;
   print(output: Output): void;
   /** Prints a complete output, through a pager if it is long. */
   page?(lines: readonly Output[]): void;
@@ -52,6 +57,38 @@ export async function runToCompletion<T>(command: () => Promise<T>): Promise<T> 
   }
 }
 
+/** The last output did not end its line, which the progress would overwrite. */
+let isLineOpen = false;
+
+/** There is one for the process, because it has one terminal. */
+const progress = new Progress({
+  columns: () => (isLineOpen || isInBackground() ? undefined : process.stderr.columns || 80),
+  write: (text) => void process.stderr.write(text),
+});
+
+/** Returns whether the shell has given the terminal to another process group, as after `crm ... &`. See proc_pid_stat(5). */
+function isInBackground(): boolean {
+  const stat = unlessThrown(() => readFileSync("/proc/self/stat", "utf8")) ?? "";
+  const [, , group, , , foreground] = stat.replace(/^.*\) /s, "").split(" ");
+  return foreground !== "-1" && group !== foreground;
+}
+
+/** Runs something that reads or writes the terminal by itself, such as an editor. */
+export function withoutProgress<T>(use: () => Promise<T>): Promise<T> {
+  return progress.hideDuring(use);
+}
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  progress.erase();
+  stream.write(text);
+  if (text !== "") isLineOpen = !text.endsWith("\n");
+}
+
+/** Prints text on standard error as it is. */
+export function writeError(text: string): void {
+  write(process.stderr, text);
+}
+
 export function processTerminal(): Terminal {
   // A reader may close the pipe early, as in `crm status | head -1`. That is not an error.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
@@ -59,17 +96,20 @@ export function processTerminal(): Terminal {
     if (error.code === "EPIPE") process.exit(0);
     throw error;
   });
+  // Not process.stdin.isTTY: that opens the stream, which most commands never read.
+  const isTty = isatty(0) && isatty(2);
   return {
-    // Not process.stdin.isTTY: that opens the stream, which most commands never read.
-    isTty: isatty(0) && isatty(2),
+    isTty,
+    // The reader of a pipe may be using the terminal, as a pager does.
+    progress: isTty && isatty(1) && process.env.TERM !== "dumb" ? progress : undefined,
     print: (output) => {
       const text = formatOutput(output, process.stdout.isTTY);
       // A file or a pipe may receive data, which must not change.
-      process.stdout.write(process.stdout.isTTY ? withProgramName(text) : text);
+      write(process.stdout, process.stdout.isTTY ? withProgramName(text) : text);
     },
-    printError: (line) => void process.stderr.write(withProgramName(formatOutput(obscureUrlPasswords(line)))),
-    prompt: promptOnTerminal,
-    promptSecret: promptWithoutEcho,
+    printError: (line) => writeError(withProgramName(formatOutput(obscureUrlPasswords(line)))),
+    prompt: (question) => withoutProgress(() => promptOnTerminal(question)),
+    promptSecret: (question) => withoutProgress(() => promptWithoutEcho(question)),
   };
 }
 

@@ -12,6 +12,7 @@ import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
 import { findXmlEncodingProblem } from "../../formats/xml/encoding.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { withoutProgress } from "../common/terminal.js";
 
 const MAX_BYTES = 128 * 1024 * 1024;
 
@@ -47,7 +48,9 @@ export function requireDecoded(secret: string, file: string): string {
 /** Returns the text with any undecodable bytes. Throws CommandError (exit code 66) if it is unreadable or too large. */
 export async function readUncheckedText(file: string): Promise<string> {
   try {
-    return decodeText(await (file === "-" ? readStream(process.stdin, "standard input") : readBytes(file)));
+    return decodeText(
+      await (file === "-" ? withoutProgress(() => readStream(process.stdin, "standard input")) : readBytes(file)),
+    );
   } catch (error) {
     if (error instanceof CommandError) throw error;
     throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${errorMessage(error)}`);

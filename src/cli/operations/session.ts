@@ -379,7 +379,7 @@ export class Session implements SessionServices {
    */
   async runCommand<T>(command: () => Promise<T>): Promise<T> {
     try {
-      return await command();
+      return await (this.terminal.progress?.showDuring(command) ?? command());
     } catch (error) {
       if (error instanceof Interrupted) throw commandFailed(`interrupted; ${this.describeOutcome()}`);
       const { exitCode, message } = asCommandError(error);

@@ -5,6 +5,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { withoutProgress } from "../common/terminal.js";
 import type { Session } from "../operations/session.js";
 import { defineTool } from "../operations/tool.js";
 
@@ -39,7 +40,7 @@ export const corosyncQuorumtool = defineTool({
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   session.refuseFile();
   const command = selectCommand(options, ["status", "list", "monitor"]);
-  if (command === "monitor") return monitor(session);
+  if (command === "monitor") return withoutProgress(() => monitor(session));
   const state = await session.state();
   const parsable = options.has("parsable");
   session.print(command === "list" ? memberLines(state, parsable) : quorumToolLines(state, Date.now(), parsable));

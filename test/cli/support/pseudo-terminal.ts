@@ -5,6 +5,8 @@ import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 
 const TIMEOUT_MS = 60_000;
+/** On a busy machine, any command can be slow enough to show it. */
+const ERASED_PROGRESS = /(?:\r\[\d+ s\][^\r\n]*)+\r +\r/g;
 
 export class PseudoTerminal {
   private readonly child;
@@ -35,7 +37,7 @@ export class PseudoTerminal {
     const timer = setTimeout(() => this.child.kill(), TIMEOUT_MS);
     const output = await new Promise<string | undefined>((resolve) => {
       this.onOutput = () => {
-        const plainText = stripVTControlCharacters(this.unread);
+        const plainText = stripVTControlCharacters(this.unread).replace(ERASED_PROGRESS, "");
         const position = plainText.indexOf(text);
         if (position < 0) return;
         this.unread = plainText.slice(position + text.length);

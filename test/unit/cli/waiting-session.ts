@@ -10,6 +10,7 @@ export function waitingIn(state: ClusterState) {
   };
   return {
     options: {},
+    terminal: {},
     clock: { now: () => time, sleep },
     interruption: new Interruption(),
     refuseFile: () => undefined,

@@ -27,6 +27,7 @@ import { DEFAULT_PATHS, lastValidPath, type QuorateConfig } from "../../../forma
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { alreadyExists, CommandError, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { writeError } from "../../common/terminal.js";
 import type { SetupStep } from "./steps.js";
 
 /** Tests hide the files of an installed node by setting `QUORATE_NODE_ROOT` to an empty directory. */
@@ -46,7 +47,7 @@ export function readNodeConfig(): QuorateConfig | undefined {
     if (!(error instanceof CommandError)) throw error;
     const copy = unlessThrown(() => parseTrustedFile(lastValidPath(configFile)));
     if (!copy || !hasState(copy.stateDir)) throw error;
-    process.stderr.write(`WARNING: ${error.message}\nWARNING: using the last valid version of ${configFile}\n`);
+    writeError(`WARNING: ${error.message}\nWARNING: using the last valid version of ${configFile}\n`);
     return copy;
   }
 }

@@ -13,6 +13,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { withoutProgress } from "../../common/terminal.js";
 import type { Session } from "../../operations/session.js";
 import { stageChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
@@ -30,7 +31,7 @@ export async function edit(call: Invocation): Promise<number> {
   const file = join(directory, "configuration.crm");
   await writeFile(file, originalText, { mode: 0o600 });
   for (;;) {
-    await runEditor(file);
+    await withoutProgress(() => runEditor(file));
     const text = decodeText(await readFile(file));
     try {
       const exitCode = text === originalText ? reportUnchanged(session) : await stageEdited(call, state, text, ids);

@@ -2,11 +2,12 @@
 
 import type { ReadStream } from "node:fs";
 import { open, readlink, stat } from "node:fs/promises";
-import { examinePath, hasTrustedOwner } from "../../../agents/trusted-path.js";
+import { examinePathSync, hasTrustedOwner } from "../../../agents/trusted-path.js";
 import { FILE_LIMITS, type SpecialFile } from "../../../core/cib/files/managed-files.js";
 import { linkContent } from "../../../formats/managed-files/content.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { withoutProgress } from "../../common/terminal.js";
 import { isDescriptor } from "../../operations/configuration-text.js";
 
 const NEWLINE = Buffer.from("\n");
@@ -45,7 +46,8 @@ export async function readContent(path: string, sources: readonly string[]): Pro
   const parts: Buffer[] = [];
   let size = 0;
   for (const source of sources) {
-    const part = await readBounded(source, FILE_LIMITS.fileBytes - size);
+    const read = () => readBounded(source, FILE_LIMITS.fileBytes - size);
+    const part = await (source === "-" || isDescriptor(source) ? withoutProgress(read) : read());
     // Most likely, the program that should have produced it has failed.
     if (part.length === 0) throw new CommandError(ExitCode.data, `the source ${source} is empty; nothing was changed`);
     // PEM blocks must begin on a new line.
@@ -101,7 +103,7 @@ async function openSource(source: string): Promise<ReadStream> {
   const file = await open(source);
   try {
     const stats = await file.stat();
-    const untrusted = stats.isFile() && !isDescriptor(source) && (await examinePath(source)).untrusted;
+    const untrusted = stats.isFile() && !isDescriptor(source) && examinePathSync(source).untrusted;
     if (!untrusted) return file.createReadStream();
     const realPath = await readlink(`/proc/self/fd/${file.fd}`);
     const isInside = `${realPath}/`.startsWith(`${untrusted.path}/`);

@@ -8,7 +8,7 @@
 import { spawnSync } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { formatOutput, type Output } from "../../common/output.js";
-import type { Terminal } from "../../common/terminal.js";
+import { type Terminal, withoutProgress } from "../../common/terminal.js";
 import { preference } from "../preferences.js";
 import { CANCELLED, type LineSource } from "./input.js";
 
@@ -43,7 +43,15 @@ export class ReadlineInput implements LineSource {
   /** Wraps a terminal so that prompts use this reader and long output is paged. */
   terminal(baseTerminal: Terminal): Terminal {
     // This reader would echo a secret.
-    return { ...baseTerminal, prompt: (question) => this.answer(question), promptSecret: undefined, page: showPage };
+    return {
+      ...baseTerminal,
+      prompt: (question) => withoutProgress(() => this.answer(question)),
+      promptSecret: undefined,
+      page: (lines) => {
+        baseTerminal.progress?.erase();
+        showPage(lines);
+      },
+    };
   }
 
   async next(prompt: string, previousLines: string): Promise<string | undefined> {

@@ -41,7 +41,12 @@ export async function runScript(shellOptions: ShellOptions): Promise<number> {
     prompt: async () => "",
     uncommitted: async () => (options.no ? "drop" : "commit"),
   };
-  const session = new Session(processTerminal(), effectiveOptions(options), process.env, clock);
+  const session = new Session(
+    { ...processTerminal(), progress: undefined },
+    effectiveOptions(options),
+    process.env,
+    clock,
+  );
   return new Shell(fileInput(file ?? "-"), mode, session, shellOptions).run();
 }
 

@@ -45,7 +45,9 @@ export function readCopies(session: SessionServices, { membership }: ClusterStat
       return { node, kind: "unknown", reason: error.message };
     }
   };
-  return Promise.all(sortedKeys(membership.nodes).map(read));
+  const { progress } = session.terminal;
+  progress?.describe(`comparing the copies of ${path}`);
+  return Promise.all(sortedKeys(membership.nodes).map(read)).finally(() => progress?.describe(undefined));
 }
 
 /** A content that copies are compared with. A large copy is known only by its hash. */

@@ -49,7 +49,7 @@ export function waitFor(
   describeWork: DescribeWork,
   options: WaitOptions = {},
 ): Promise<PolledState> {
-  const wait = () => poll(session, describeWork, options);
+  const wait = () => poll(session, describeWork, options).finally(() => session.terminal.progress?.describe(undefined));
   // A tool may run in the tool server, whose signals are not meant for it.
   return session.options.isTool ? wait() : session.interruption.catching(wait);
 }
@@ -68,6 +68,7 @@ async function poll(session: SessionServices, describeWork: DescribeWork, option
     const reconnectMs = hasAnswered && reconnects ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0;
     const state = await pollState(session, reconnectMs);
     const work = await describeWork(state);
+    session.terminal.progress?.describe(work ?? "confirming the result");
     const elapsedMs = now() - startedAt;
     if (timeoutMs === undefined && hasOwnLimit(state)) limitMs = Math.ceil(elapsedMs) + softTimeoutMs;
     doneSince = work ? undefined : (doneSince ?? elapsedMs);
