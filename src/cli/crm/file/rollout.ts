@@ -51,7 +51,7 @@ export async function rollOut(
     throw new RequestError("outcome-unknown", "the result of the rollout is not recorded; run: crm file history");
   for (const line of describeSkippedTests(result.skippedTests ?? [])) session.warn(line);
   if (result.outcome === "committed") {
-    await reportCommitted(session, state, paths);
+    await reportCommitted(session, state, new Set(paths));
     await reportCanary(session, before, request, result.report);
     warnOfServers(session, before, state, reloadedResources(state, request));
     for (const warning of describeRevivedBackends(before, state)) session.warn(warning);
@@ -99,7 +99,7 @@ async function afterOtherRollouts(
 
 function followRollout(session: Session, id: string): Promise<ClusterState> {
   const reported = new Set(["starting", "installing"]);
-  return waitUntilQuiet(session, (state) => {
+  const describeWork = (state: ClusterState) => {
     const step = describeRolloutStep(state, id);
     // This node keeps its verdict until it has set aside the edit of a rollout that has failed.
     const hasVerdict = state.status.nodes[state.self]?.conditions?.files?.rollout?.id === id;
@@ -111,17 +111,28 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
     if (!reported.has(key)) session.info(step);
     reported.add(key);
     return `the rollout is still ${step}; for its outcome, run: crm file history`;
-  });
+  };
+  return waitUntilQuiet(session, describeWork, undefined, (state) => isConcluded(state, id));
 }
 
-async function reportCommitted(session: Session, state: ClusterState, paths: readonly string[]): Promise<void> {
-  const rows = fileRows(state).filter(({ path }) => paths.includes(path));
+/**
+ * Returns whether the rollout was committed after a canary test, and every member has inspected its files since. The test
+ * has given the checks their time, so the command need not wait for their results.
+ */
+function isConcluded({ revision, status }: ClusterState, id: string): boolean {
+  const result = revision.files?.results.find((each) => each.id === id);
+  const isTested = result?.outcome === "committed" && result.report !== undefined;
+  return isTested && Object.values(status.nodes).every(({ conditions }) => conditions?.files?.rollout?.id !== id);
+}
+
+async function reportCommitted(session: Session, state: ClusterState, paths: ReadonlySet<string>): Promise<void> {
+  const rows = fileRows(state).filter(({ path }) => paths.has(path));
   const isBehind = ({ state }: { readonly state: string }) => state === "offline" || state === "outdated";
   await reportActivation(session, state, rows);
   for (const { node, state } of rows[0]?.nodes.filter(isBehind) ?? [])
     session.warn(`${node} is ${state}: it will install the files before it may take over`);
   for (const { node, path, text } of fileProblems(state, Date.now()))
-    if (node === undefined && paths.includes(path)) session.warn(text);
+    if (node === undefined && paths.has(path)) session.warn(text);
 }
 
 /**

@@ -20,7 +20,7 @@ import { buildStatusModel } from "../../../status/model.js";
 import { backendRows } from "../../../status/overview/backend-rows.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import { waitFor } from "../../operations/changes/wait.js";
 import type { CommandContext, Session } from "../../operations/session.js";
 import { storeExpectation, warnOfUnknownBackends } from "../backend/expect.js";
 import { section } from "./steps.js";
@@ -102,10 +102,13 @@ async function waitForChecks(
   if (haveSettled(state)) return state;
   const work = "waiting for the proxy to test its servers";
   session.info(work);
-  return waitUntilQuiet(session, (each) => (haveSettled(each) ? undefined : work), SETTLE_TIMEOUT_MS).catch((error) => {
-    if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.liveState();
-    throw error;
-  });
+  // A backend settles only after it has kept its state for seconds, so no further quiet time is needed.
+  return waitFor(session, (each) => (haveSettled(each) ? undefined : work), { timeoutMs: SETTLE_TIMEOUT_MS }).catch(
+    (error) => {
+      if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.liveState();
+      throw error;
+    },
+  );
 }
 
 function hasSettled(state: ClusterState, proxy: ResourceId): boolean {

@@ -24,6 +24,8 @@ export type DescribeWork = (state: PolledState) => string | undefined | Promise<
 interface WaitOptions {
   /** For how long nothing must be missing. */
   readonly holdMs?: Millis;
+  /** Returns whether nothing more can follow a state in which nothing is missing. That ends `holdMs` early. */
+  readonly isFinal?: ((state: ClusterState) => boolean) | undefined;
   /** A limit that starts again during a drain or a job of a unit, which have limits of their own. Five minutes by default. */
   readonly softTimeoutMs?: Millis;
   /** A fixed limit, which replaces the soft one. */
@@ -72,7 +74,7 @@ async function poll(session: SessionServices, describeWork: DescribeWork, option
     const elapsedMs = now() - startedAt;
     if (timeoutMs === undefined && hasOwnLimit(state)) limitMs = Math.ceil(elapsedMs) + softTimeoutMs;
     doneSince = work ? undefined : (doneSince ?? elapsedMs);
-    if (doneSince !== undefined && elapsedMs - doneSince >= holdMs) return state;
+    if (doneSince !== undefined && (elapsedMs - doneSince >= holdMs || options.isFinal?.(state))) return state;
     if (work && elapsedMs >= limitMs) throw new TimedOut(limitMs, work);
     if (work && mustAnnounce && elapsedMs > ANNOUNCE_MS) {
       session.info(`waiting: ${work}`);
@@ -120,13 +122,14 @@ export function waitUntilQuiet(
   session: SessionServices,
   describeWork: DescribeWork,
   timeoutMs?: Millis,
+  isFinal?: WaitOptions["isFinal"],
 ): Promise<PolledState> {
   const describeAndReport = async (state: PolledState) => {
     const work = await describeWork(state);
     if (work) reportDrains(session, state);
     return work;
   };
-  return waitFor(session, describeAndReport, { holdMs: QUIET_MS, timeoutMs });
+  return waitFor(session, describeAndReport, { holdMs: QUIET_MS, timeoutMs, isFinal });
 }
 
 export async function waitUntilIdle(session: SessionServices, timeoutMs?: Millis): Promise<void> {

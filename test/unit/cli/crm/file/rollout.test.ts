@@ -4,6 +4,8 @@ import { describe, test } from "node:test";
 import { RequestError } from "../../../../../src/cli/common/command-error.js";
 import { rollOut } from "../../../../../src/cli/crm/file/rollout.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
+import { reloadedResources } from "../../../../../src/core/change/reloads.js";
+import { EMPTY_REPORT } from "../../../../../src/core/cib/files/canary-report.js";
 import { NO_FILES, type RolloutResult } from "../../../../../src/core/cib/files/managed-files.js";
 import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
 import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
@@ -35,6 +37,24 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
   return `${exitCode} ${lines.at(-1)}`;
 }
 
+/** Returns for how long the command waits after a commit with this `report`. lb2 may still have its verdict. */
+async function waitAfterCommit(report: RolloutResult["report"], hasVerdict: boolean): Promise<number> {
+  const session = {
+    ...waitingIn(stateWithFile()),
+    isLive: true,
+    info: () => undefined,
+    warn: () => undefined,
+    async request({ id }: RequestOf<"roll-out-files">) {
+      const state = stateWithFile(hasVerdict ? { lb2: { rollout: { id, state: "valid", reason: "" } } } : {});
+      const result = { id, paths: [], outcome: "committed", reason: "", time: 0, ...(report && { report }) } as const;
+      const files = { ...NO_FILES, current: [SITE_PEM], results: [result] };
+      this.liveState = async () => ({ ...state, revision: { ...state.revision, files } });
+    },
+  };
+  await rollOut({ args: [], options: {}, line: "crm file push", session: session as unknown as Session }, [SITE_PEM]);
+  return session.clock.now();
+}
+
 describe("a rollout", () => {
   for (const [outcome, expected] of [
     // No resource runs in this cluster.
@@ -43,6 +63,18 @@ describe("a rollout", () => {
     ["rolled-back", "69 ERROR: rolled back: the reason"],
   ] as const)
     test(`reports the outcome ${outcome}`, async () => assert.equal(await push(outcome), expected));
+
+  test("ends without a quiet second only if it was tested, and all members have concluded it", async () => {
+    assert.equal(await waitAfterCommit(EMPTY_REPORT, false), 0);
+    assert.equal(await waitAfterCommit(EMPTY_REPORT, true), 1000);
+    assert.equal(await waitAfterCommit(undefined, false), 1000);
+  });
+
+  test("predicts one reload for all files of a resource", () => {
+    const files = ["/a", "/b"].map((path) => ({ path, settings: SITE_PEM }));
+    const request = { kind: "roll-out-files", id: "next", files, comment: "" } as const;
+    assert.deepEqual(reloadedResources(stateWithFile(), request), ["haproxy"]);
+  });
 
   test("waits for that of another file", async () => assert.match(await push("committed", "/etc/other"), /^0 /));
 
