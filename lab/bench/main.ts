@@ -16,6 +16,7 @@ import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "..
 import type { Bench, BenchResult } from "./bench.js";
 import { detection } from "./detection.js";
 import { etcd } from "./etcd.js";
+import { features } from "./features.js";
 import { gate } from "./gate.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
@@ -51,6 +52,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   etcd,
   idle,
   database,
+  features,
 };
 const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;
