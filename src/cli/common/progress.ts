@@ -17,7 +17,7 @@ export interface ProgressScreen {
 export class Progress {
   private timer: NodeJS.Timeout | undefined;
   private step: string | undefined;
-  private drawnLength = 0;
+  private drawn = "";
 
   constructor(
     private readonly screen: ProgressScreen,
@@ -54,8 +54,8 @@ export class Progress {
 
   /** Removes the line. It returns within a moment, below whatever the caller prints. */
   erase(): void {
-    if (this.drawnLength > 0) this.screen.write(`\r${" ".repeat(this.drawnLength)}\r`);
-    this.drawnLength = 0;
+    if (this.drawn !== "") this.screen.write(`\r${" ".repeat(this.drawn.length)}\r`);
+    this.drawn = "";
   }
 
   private start(): void {
@@ -76,15 +76,15 @@ export class Progress {
   private draw(elapsedMs: Millis): void {
     const columns = this.screen.columns();
     if (columns === undefined) {
-      this.drawnLength = 0;
+      this.drawn = "";
       return;
     }
     const step = printable(this.step?.split(/; |\n/, 1)[0] ?? "working");
     // A line that wraps could not be erased.
     const line = `[${Math.max(1, Math.floor(elapsedMs / 1000))} s] ${step}`
-      .padEnd(this.drawnLength)
+      .padEnd(this.drawn.length)
       .slice(0, columns - 1);
-    this.screen.write(`\r${line}`);
-    this.drawnLength = line.length;
+    if (line !== this.drawn) this.screen.write(`\r${line}`);
+    this.drawn = line;
   }
 }
