@@ -2,13 +2,13 @@
 
 import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy/configuration.js";
 import {
+  backendFinder,
   comparesSource,
   HOST_CRITERION,
   isBackend,
   isFrontend,
   listPatterns,
   listSections,
-  mayLeadTo,
   PATH_CRITERION,
   type Rule,
   routesOf,
@@ -54,8 +54,8 @@ export function haproxyPorts(text: string, httpFrontends: readonly string[]): Co
   // The rules of a backend may apply to the clients of any frontend.
   const isFilteredElsewhere = comparesSource(rulesByFrontend.get("") ?? []);
   const sections = listSections(text);
-  const backends = sections.filter(isBackend);
-  const routes = new Map(sections.filter(isFrontend).map((each) => [each.name, listPortRoutes(each, backends)]));
+  const backendsOf = backendFinder(sections.filter((each) => isBackend(each) && each.mode !== undefined));
+  const routes = new Map(sections.filter(isFrontend).map((each) => [each.name, listPortRoutes(each, backendsOf)]));
   return listBinds(text).flatMap(({ section, endpoint, options }) => {
     const rules = rulesByFrontend.get(section) ?? [];
     return toPorts(endpoint.replace(/^(ipv|tcp)[46]?@/, ""), options, {
@@ -84,17 +84,15 @@ function listFrontendRules(text: string): Map<string, Rule[]> {
 }
 
 /** Returns the backends of a frontend. One in TCP mode may pass its clients to backends of either mode. */
-function listPortRoutes(frontend: Section, backends: readonly Section[]): PortRoute[] {
+function listPortRoutes(frontend: Section, backendsOf: (route: Rule) => readonly Section[]): PortRoute[] {
   if (frontend.mode === undefined) return [];
   const isHttp = frontend.mode === "http";
   const routes = routesOf(frontend).flatMap((route) =>
-    backends
-      .filter(({ name, mode }) => mode !== undefined && mayLeadTo(route, name))
-      .map(({ name, mode }) => ({
-        backend: name,
-        isHttp: isHttp || mode === "http",
-        isConditional: route[0] === "use_backend",
-      })),
+    backendsOf(route).map(({ name, mode }) => ({
+      backend: name,
+      isHttp: isHttp || mode === "http",
+      isConditional: route[0] === "use_backend",
+    })),
   );
   return routes.length === 0 && isHttp ? [{ backend: frontend.name, isHttp, isConditional: false }] : routes;
 }

@@ -2,6 +2,7 @@
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { ProbedServer } from "../../core/health/probe/tasks.js";
 import type { SurveyRequest } from "../../core/health/survey/survey.js";
+import { memoizeRecent } from "../../core/model/records.js";
 import { type Directive, parseDirectives, readStatements } from "../../formats/nginx/parser.js";
 
 const PASS = /^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass$/;
@@ -47,7 +48,10 @@ export function withoutComments(server: ProbedServer, text: string): string {
     .join("\n");
 }
 
-export function listNginxServers(text: string): NginxServer[] {
+/** A survey asks several times about the same text, and a canary test repeats it every 300 ms. */
+export const listNginxServers = memoizeRecent((text: string) => [text], readServers);
+
+function readServers(text: string): readonly NginxServer[] {
   return parseDirectives(text).flatMap((module) => {
     const upstreams = new Map(
       named("upstream", module).map((each) => [
@@ -58,8 +62,9 @@ export function listNginxServers(text: string): NginxServer[] {
     const mappedNames = named("map", module)
       .filter(({ values }) => values[0] === "$ssl_preread_server_name")
       .flatMap(({ children }) => children.map(({ name }) => name));
-    const readsHello = (server: Directive) =>
-      [...named("ssl_preread", server), ...named("ssl_preread", module)][0]?.values[0] === "on";
+    const [inheritedPreread] = named("ssl_preread", module);
+    const readsHello = (server: Directive) => (named("ssl_preread", server)[0] ?? inheritedPreread)?.values[0] === "on";
+    const isModuleFiltered = module.children.some(comparesSource);
     return named("server", module).map((server) => ({
       module: module.name,
       listens: named("listen", server).map(({ values: [endpoint = "", ...options] }) => ({
@@ -73,7 +78,7 @@ export function listNginxServers(text: string): NginxServer[] {
       ],
       readsHello: readsHello(server),
       locations: listLocations(server),
-      filtersClients: [...module.children, ...descendants(server)].some(comparesSource),
+      filtersClients: isModuleFiltered || descendants(server).some(comparesSource),
       passes: listPasses(server),
       isStatusPage: isStatusPage(server),
       upstreams,

@@ -43,7 +43,11 @@ export async function listNginxBackends(
   blocks: readonly NginxServer[],
   isOwnAddress: (address: string) => boolean,
 ): Promise<NginxBackend[]> {
-  const written = [...new Map(blocks.flatMap(readBackends))].map(([, backend]) => backend).slice(0, MAX_BACKENDS);
+  const expanded = new Set<NginxServer["upstreams"]>();
+  const written = [...new Map(blocks.flatMap((block) => readBackends(block, expanded))).values()].slice(
+    0,
+    MAX_BACKENDS,
+  );
   const addresses = await resolveHosts(written.flatMap(({ servers }) => servers.map(({ host }) => host)));
   const nameTarget = ({ host, port }: WrittenBackend["servers"][number]) => {
     if (host === "") return "localhost";
@@ -61,8 +65,14 @@ export async function listNginxBackends(
   return [...new Map(backends.map((each) => [each.name, each])).values()].filter(({ name }) => BACKEND_NAME.test(name));
 }
 
-/** Returns the backends of a block, each with a key that is the same wherever it is used. */
-function readBackends({ module, listens, passes, upstreams }: NginxServer): [string, WrittenBackend][] {
+/**
+ * Returns the backends of a block, each with a key that is the same wherever it is used. `expanded` collects the modules whose
+ * upstream blocks have all been returned, so that they are not repeated for each site.
+ */
+function readBackends(
+  { module, listens, passes, upstreams }: NginxServer,
+  expanded: Set<NginxServer["upstreams"]>,
+): [string, WrittenBackend][] {
   // A handshake says nothing about a server that gets UDP.
   if (module === "stream" && listens.every(({ isUdp }) => isUdp)) return [];
   const readUpstream = (upstream: string): [string, WrittenBackend] => {
@@ -76,7 +86,11 @@ function readBackends({ module, listens, passes, upstreams }: NginxServer): [str
   return passes.flatMap((pass): [string, WrittenBackend][] => {
     const [, scheme = "", target = ""] = /^(?:(\w+):\/\/)?([^/$]*)/.exec(pass) ?? [];
     // A variable may select any upstream block.
-    if (target === "") return [...upstreams.keys()].map(readUpstream);
+    if (target === "") {
+      if (expanded.has(upstreams)) return [];
+      expanded.add(upstreams);
+      return [...upstreams.keys()].map(readUpstream);
+    }
     if (upstreams.has(target)) return [readUpstream(target)];
     // Before a variable, only a port shows that the name of the server is complete.
     if (pass.includes(`${target}$`) && !/:\d+$/.test(target)) return [];

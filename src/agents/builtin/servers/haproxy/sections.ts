@@ -66,6 +66,15 @@ export function mayLeadTo([, target = ""]: Rule, backend: string): boolean {
   return start < 0 ? target === backend : backend.startsWith(target.slice(0, start));
 }
 
+/** Returns a function that lists the `backends` to which a route may lead. Only a dynamic route needs a search. */
+export function backendFinder(backends: readonly Section[]): (route: Rule) => readonly Section[] {
+  const byName = Map.groupBy(backends, ({ name }) => name);
+  return (route) => {
+    const [, target = ""] = route;
+    return DYNAMIC.test(target) ? backends.filter(({ name }) => mayLeadTo(route, name)) : (byName.get(target) ?? []);
+  };
+}
+
 export function comparesSource(rules: readonly Rule[]): boolean {
   return rules.flatMap(listAcls).some(([sample = ""]) => SOURCE_CRITERION.test(sample));
 }

@@ -95,10 +95,14 @@ export const NGINX: ServerKind = {
 
   findError: (lines) => /\[(?:emerg|alert|crit)\] *(?:\d+#\d+: *)?(.*)/.exec(lines.join("\n"))?.[1],
 
-  listeners: (text) =>
-    argumentsOf("listen", text)
-      .filter((words) => !words.includes("udp") && !words.includes("quic"))
-      .flatMap(([endpoint = ""]) => parseListener(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`)),
+  listeners(text) {
+    const tcp = argumentsOf("listen", text).filter((words) => !words.includes("udp") && !words.includes("quic"));
+    // Every site repeats the same few, and each becomes a part of a filter for the kernel.
+    const endpoints = new Set(tcp.map(([endpoint = ""]) => endpoint));
+    return [...endpoints].flatMap((endpoint) =>
+      parseListener(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`),
+    );
+  },
 
   certificates: async (_server, text) => argumentsOf("ssl_certificate", text).map(([file = ""]) => toPath(file)),
 

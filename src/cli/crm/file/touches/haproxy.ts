@@ -1,13 +1,13 @@
 /** Finds the ports, sites and paths whose rules or backends differ between two versions of a haproxy.cfg. */
 import { listBinds } from "../../../../agents/builtin/servers/haproxy/configuration.js";
 import {
+  backendFinder,
   comparesSource,
   HOST_CRITERION,
   isBackend,
   isFrontend,
   listPatterns,
   listSections,
-  mayLeadTo,
   PATH_CRITERION,
   type Rule,
   routesOf,
@@ -15,6 +15,7 @@ import {
 } from "../../../../agents/builtin/servers/haproxy/sections.js";
 import { parseListener } from "../../../../agents/builtin/servers/ports.js";
 import { TOUCHES_ALL, type Touch } from "../../../../core/health/canary/touched-gaps.js";
+import { memoize } from "../../../../core/model/records.js";
 
 const SERVER = /^(default-)?server/;
 
@@ -24,9 +25,8 @@ export function touchesInHaproxy(before: string, after: string): Touch[] | undef
   const later = listSections(after);
   if (earlier.length + later.length === 0) return undefined;
   // A section that is gone has no clients left, but those of a rule that is gone now take another route.
-  const remaining = earlier.filter(
-    (section) => !isProxy(section) || later.some((each) => keyOf(each) === keyOf(section)),
-  );
+  const laterKeys = new Set(later.map(keyOf));
+  const remaining = earlier.filter((section) => !isProxy(section) || laterKeys.has(keyOf(section)));
   return [...touchesOfVersion(after, later, earlier), ...touchesOfVersion(before, remaining, later)];
 }
 
@@ -43,6 +43,13 @@ function touchesOfVersion(text: string, sections: readonly Section[], others: re
   const frontends = sections.filter(isFrontend);
   const binds = Map.groupBy(listBinds(text), ({ section }) => section);
   const counterparts = Map.groupBy(others, keyOf);
+  const backendsOf = backendFinder(sections.filter(isBackend));
+  const routesTo = Map.groupBy(
+    frontends.flatMap((frontend) =>
+      routesOf(frontend).flatMap((route) => backendsOf(route).map((backend) => ({ frontend, route, backend }))),
+    ),
+    ({ backend }) => backend,
+  );
   const portsOf = ({ name }: Section): Touch["ports"] => {
     const listeners = binds.get(name)?.map(({ endpoint }) => parseListener(endpoint.replace(/^\w+@/, ""))) ?? [];
     return listeners.every((each) => each.length > 0) ? listeners.flat().map(({ ports }) => ports) : undefined;
@@ -60,14 +67,11 @@ function touchesOfVersion(text: string, sections: readonly Section[], others: re
     const direct = rules
       .flatMap((rule) => pagesOf(rule, section))
       .map((page) => ({ ...page, ports: portsOf(section) }));
-    const routed = (isBackend(section) ? frontends : []).flatMap((frontend) =>
-      routesOf(frontend)
-        .filter((route) => mayLeadTo(route, section.name))
-        .flatMap((route) => [
-          ...pagesOf(route, frontend),
-          ...listPatterns(changed, PATH_CRITERION).map((path) => ({ path })),
-        ])
-        .map((page) => ({ ...page, ports: portsOf(frontend) })),
+    const routed = (routesTo.get(section) ?? []).flatMap(({ frontend, route }) =>
+      [...pagesOf(route, frontend), ...listPatterns(changed, PATH_CRITERION).map((path) => ({ path }))].map((page) => ({
+        ...page,
+        ports: portsOf(frontend),
+      })),
     );
     return [...direct, ...routed].map((touch) => ({ ...touch, ...flags }));
   });
@@ -84,13 +88,18 @@ function changedRules(section: Section, counterparts: readonly Section[]): Rule[
   return changed.length === 0 && isReordered ? own : changed;
 }
 
-/** Returns the rule, and the ACLs that its condition names. */
-function withAcls(rule: Rule, { rules }: Section): Rule[] {
-  const names = rule.map((word) => word.replace(/^!/, ""));
-  return [
-    rule,
-    ...rules.filter(([keyword, name = ""]) => rule[0] !== "acl" && keyword === "acl" && names.includes(name)),
-  ];
+const aclsByName = memoize(({ rules }: Section) =>
+  Map.groupBy(
+    [...rules.entries()].filter(([, [keyword]]) => keyword === "acl"),
+    ([, [, name = ""]]) => name,
+  ),
+);
+
+/** Returns the rule, and the ACLs that its condition names, in the order of the file. */
+function withAcls(rule: Rule, section: Section): Rule[] {
+  const names = new Set(rule[0] === "acl" ? [] : rule.map((word) => word.replace(/^!/, "")));
+  const acls = [...names].flatMap((name) => aclsByName(section).get(name) ?? []);
+  return [rule, ...acls.sort(([a], [b]) => a - b).map(([, acl]) => acl)];
 }
 
 /** Returns the pages to which a rule of this frontend applies. */

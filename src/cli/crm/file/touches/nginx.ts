@@ -28,7 +28,11 @@ export function touchesInNginx(before: string, after: string): Touch[] {
   const remains = ({ directive, blocks }: Placed) =>
     [...blocks, directive].every((each) => !isServer(each) || servers.has(identify(each)));
   const isModule = ({ directive }: Placed) => directive.name === "http" || directive.name === "stream";
-  return changed.filter((each) => remains(each) && !isModule(each)).flatMap((each) => touchesOf(each, later));
+  const usersOf = Map.groupBy(
+    later.filter(({ directive, blocks }) => directive.name.endsWith("_pass") && blocks.some(isServer)),
+    ({ directive }) => directive.values[0]?.replace(/^\w+:\/\/|[/$].*/g, ""),
+  );
+  return changed.filter((each) => remains(each) && !isModule(each)).flatMap((each) => touchesOf(each, usersOf));
 }
 
 function flatten(directives: readonly Directive[], blocks: readonly Directive[] = [], prefix = ""): Placed[] {
@@ -53,15 +57,16 @@ function valuesIn({ children }: Directive, name: string): string[] {
   return children.flatMap((each) => (each.name === name ? each.values.slice(0, 1) : []));
 }
 
-function touchesOf({ directive, blocks }: Placed, all: readonly Placed[]): Touch[] {
+/** `usersOf` has the directives such as `proxy_pass`, by the upstream that they name. */
+function touchesOf(
+  { directive, blocks }: Placed,
+  usersOf: ReadonlyMap<string | undefined, readonly Placed[]>,
+): Touch[] {
   const chain = [...blocks, directive];
   const upstream = chain.find(({ name }) => name === "upstream")?.values[0];
   if (upstream !== undefined) {
-    const users = all.filter(
-      ({ directive: { name, values }, blocks }) =>
-        name.endsWith("_pass") && values[0]?.replace(/^\w+:\/\/|[/$].*/g, "") === upstream && blocks.some(isServer),
-    );
-    return users.length > 0 ? users.flatMap((user) => touchesOf(user, [])) : [TOUCHES_ALL];
+    const users = usersOf.get(upstream) ?? [];
+    return users.length > 0 ? users.flatMap((user) => touchesOf(user, new Map())) : [TOUCHES_ALL];
   }
   const server = chain.find(isServer);
   const location = chain.findLast(isLocation);
