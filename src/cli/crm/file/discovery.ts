@@ -10,15 +10,12 @@ import { contentHash, isCertificateFile } from "../../../formats/managed-files/c
 import { findMaintainer } from "../../../formats/managed-files/maintainers.js";
 import { CommandError } from "../../common/command-error.js";
 import { mapConcurrently } from "../../common/concurrency.js";
-import { readCopies } from "../../operations/changes/files.js";
+import { MAX_READS, readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import { type NodeInputs, queryInputs } from "./inputs.js";
 import { managedFiles } from "./paths.js";
 import type { FileQuota } from "./quota.js";
 import { readLocalEntry } from "./sources.js";
-
-/** A node reads 16 files at a time for all its clients, and each examination asks every node. */
-const MAX_READS = 4;
 
 export interface ProposedFile {
   readonly kind: "proposed";

@@ -18,12 +18,16 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { certificateValidity, contentHash, type Validity } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
+import { mapConcurrently } from "../../common/concurrency.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions, type FileVersion } from "../file-differences.js";
 import type { SessionServices } from "../session-services.js";
 
 /** A renewal is pushed seconds after it was issued, and the issuer's clock may be ahead of this node's. */
 const CLOCK_TOLERANCE_MS: Millis = 5 * 60_000;
+
+/** A node reads 16 files at a time for all its clients, and each path is read on every node. */
+export const MAX_READS = 4;
 
 /** A node's copy of a file. */
 export type NodeCopy = { readonly node: NodeName } & (
@@ -48,6 +52,35 @@ export function readCopies(session: SessionServices, { membership }: ClusterStat
   const { progress } = session.terminal;
   progress?.describe(`comparing the copies of ${path}`);
   return Promise.all(sortedKeys(membership.nodes).map(read)).finally(() => progress?.describe(undefined));
+}
+
+/** Returns the consequences of rolling out `updates` and of restoring `restored`, and prints the differences in order. */
+export async function judgeFiles(
+  session: SessionServices,
+  state: ClusterState,
+  updates: readonly FileUpdate[],
+  restored: readonly ManagedFile[],
+): Promise<Impact[]> {
+  const impacts: Impact[] = [];
+  const all = [
+    ...updates.map((update) => ({ update, path: update.path })),
+    ...restored.map((file) => ({ file, path: file.path })),
+  ];
+  // The copies may have their contents, so only a part of them is kept at a time.
+  for (let start = 0; start < all.length; start += 8 * MAX_READS) {
+    const part = all.slice(start, start + 8 * MAX_READS);
+    const copiesByPath = await mapConcurrently(part, MAX_READS, ({ path }) => readCopies(session, state, path));
+    for (const [index, each] of part.entries()) {
+      const copies = at(copiesByPath, index);
+      if ("file" in each) impacts.push(await restoredFile(session, state, each.file, copies));
+      else
+        impacts.push(
+          await overwrittenFiles(session, state, each.update, copies),
+          await invalidCertificate(session, state, each.update, copies),
+        );
+    }
+  }
+  return impacts;
 }
 
 /** A content that copies are compared with. A large copy is known only by its hash. */
@@ -98,15 +131,15 @@ async function contentOn(
  * has the new content already, or the content that the user knows: the cluster's version of a managed file, or else
  * this node's copy.
  */
-export async function overwrittenFiles(
+async function overwrittenFiles(
   session: SessionServices,
   state: ClusterState,
   update: FileUpdate,
+  copies: readonly NodeCopy[],
 ): Promise<Impact> {
   const { path, data, settings, previous } = update;
   const files = state.revision.files ?? NO_FILES;
   const managed = findFile(files.current, path);
-  const copies = await readCopies(session, state, path);
   const isResultOf = async (source: FileData | undefined, copy: NodeCopy) => {
     if (!source || copy.kind !== "read") return false;
     const content = source.template && (await contentOn(session, path, source, copy.node));
@@ -149,15 +182,16 @@ export async function overwrittenFiles(
  * Returns a consequence if the update replaces a valid certificate with one that has expired or is not valid yet. Only the
  * first certificate of a file counts. A rollback or a restore brings no new content, so it has no such consequence.
  */
-export async function invalidCertificate(
+async function invalidCertificate(
   session: SessionServices,
   state: ClusterState,
   { path, data }: FileUpdate,
+  copies: readonly NodeCopy[],
 ): Promise<Impact> {
   const now = Date.now();
   const next = data && (await readValidity(session, { ...data, path }));
   if (!next || isValidAt(now, next)) return [];
-  const replaced = await readReplacedValidities(session, state, path);
+  const replaced = await readReplacedValidities(session, state, path, copies);
   if (!replaced.some((each) => isValidAt(now, each))) return [];
   if (next.validTo < now)
     return [{ kind: "expired-certificate", path, expiredOn: formatExpiry(next.validTo), severity: "dangerous" }];
@@ -187,10 +221,10 @@ async function readReplacedValidities(
   session: SessionServices,
   state: ClusterState,
   path: string,
+  copies: readonly NodeCopy[],
 ): Promise<Validity[]> {
   const managed = findFile(state.revision.files?.current ?? [], path);
   if (managed) return [await readValidity(session, managed)].filter((each) => each !== undefined);
-  const copies = await readCopies(session, state, path);
   return copies.flatMap((copy) => (copy.kind === "read" && copy.content && certificateValidity(copy.content)) || []);
 }
 
@@ -198,9 +232,13 @@ async function readReplacedValidities(
  * Prints how the nodes' copies differ from the backup's file, and returns a consequence for each. They count as
  * requested, because a restore asks for confirmation in any case.
  */
-export async function restoredFile(session: SessionServices, state: ClusterState, file: ManagedFile): Promise<Impact> {
+async function restoredFile(
+  session: SessionServices,
+  state: ClusterState,
+  file: ManagedFile,
+  copies: readonly NodeCopy[],
+): Promise<Impact> {
   const { path, secret = false } = file;
-  const copies = await readCopies(session, state, path);
   const differing: NodeName[] = [];
   for (const group of file.template ? copies.map((copy) => [copy]) : [copies]) {
     const content = await contentOn(session, path, file, group[0]?.node ?? state.self);

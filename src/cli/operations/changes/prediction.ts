@@ -92,13 +92,12 @@ export async function predictChange(
     throw error;
   });
   if (!state) return { impact: [] };
-  const files: Impact[] = [];
-  for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : []))) {
-    const { invalidCertificate, overwrittenFiles } = await import("./files.js");
-    files.push(await overwrittenFiles(session, state, update), await invalidCertificate(session, state, update));
-  }
-  for (const file of changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []))
-    files.push(await (await import("./files.js")).restoredFile(session, state, file));
+  const updates = changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : []));
+  const restored = changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []);
+  const files =
+    updates.length + restored.length > 0
+      ? await (await import("./files.js")).judgeFiles(session, state, updates, restored)
+      : [];
   const disks = await testDisks(session, state, changes);
   const refusals = [...files.flat(), ...refusedDisks(disks)];
   try {
