@@ -71,6 +71,7 @@ class Trial<State> {
     this.world.network.partition([[node], this.nodes.filter((other) => other !== node)]);
     this.world.runFor(this.random.pick([0, 0, 5000]));
     this.setHealth([node], "fails");
+    this.mayLoseCarriers([node]);
     this.requireServed(`without the inner cable of ${isHolder ? "the holder" : "another node"}`);
   }
 
@@ -82,6 +83,7 @@ class Trial<State> {
   private loseInnerSwitch(firstToRecover: NodeName): void {
     this.splitAll();
     this.setHealth(this.nodes, "fails");
+    this.mayLoseCarriers(this.nodes);
     this.requireFailOpen();
     this.setHealth([firstToRecover], "passes");
     this.requireServed("after one node has recovered from a shared failure");
@@ -101,6 +103,11 @@ class Trial<State> {
     this.splitAll();
     this.setHealth(this.nodes, "fails");
     this.requireFailOpen();
+  }
+
+  /** A fault further away, such as that of an uplink, leaves the carriers as they are. */
+  private mayLoseCarriers(nodes: readonly NodeName[]): void {
+    if (this.random.chance(0.5)) for (const node of nodes) this.world.setInterface(node, 0, "down");
   }
 
   private splitAll(): void {

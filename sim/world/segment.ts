@@ -5,9 +5,10 @@
  */
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
-import type { NetworkProbe, NetworkProbeResult } from "../../src/core/protocol/host-io.js";
+import type { CarrierFindings, NetworkProbe, NetworkProbeResult } from "../../src/core/protocol/host-io.js";
 import { providerAddressesOf } from "../checks/documented-rules.js";
 import type { Random } from "../random.js";
+import { serversOf } from "./health-checks.js";
 import type { Machine } from "./machine.js";
 import { Ports } from "./ports.js";
 import type { Destination, Provider } from "./provider.js";
@@ -102,7 +103,17 @@ export class Segment {
     return answers ? destination : { kind: "nobody" };
   }
 
-  probe(node: NodeName, { kind, resource }: NetworkProbe, random: Random): NetworkProbeResult {
+  /** Whatever fails on a node without a carrier counts as depending on that carrier. */
+  #carrierFindings(node: NodeName, { checks, proxies }: Extract<NetworkProbe, { kind: "carrier" }>): CarrierFindings {
+    const isSound = (id: ResourceId) => this.machines.get(node)?.resources.checks.isSound(id) ?? true;
+    return {
+      checks: checks.map((resource) => ({ resource, hasPassed: isSound(resource), needsLostLink: true, usualMs: 0 })),
+      backends: proxies.map(({ resource }) => serversOf(resource)).filter((id) => !isSound(id)),
+    };
+  }
+
+  probe(node: NodeName, probe: NetworkProbe, random: Random): NetworkProbeResult {
+    const { kind, resource } = probe;
     const passes = (each: NodeName) =>
       !this.detached.has(each) && !random.chance(1 - (1 - (this.loss.get(each) ?? 0)) ** 2);
     const carrierChanges = this.carrierChanges.get(node) ?? 0;
@@ -113,6 +124,10 @@ export class Segment {
         ...(this.hasGateway && { responded: this.reachesGateway(node) && passes(node) }),
       };
     const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
+    if (kind === "carrier") {
+      if (this.#withoutCarrier.has(node)) return {};
+      return { responded: this.responders(resource).some(isHeard), findings: this.#carrierFindings(node, probe) };
+    }
     if (kind === "delivery") {
       if (this.machines.get(node)?.resources.active.has(resource)) return { carrierChanges };
       const receivers = this.deliveredAddresses(resource).flatMap((address) => this.#receiver(address) ?? []);

@@ -37,6 +37,21 @@ export async function findSocketHolders(
   return holders;
 }
 
+/** Returns whether one of the processes holds one of the sockets. It gives up like `findSocketHolders`. */
+export async function holdsAnySocket(pids: readonly number[], sockets: readonly Socket[]): Promise<boolean> {
+  const inodes = new Set(sockets.map(({ inode }) => inode));
+  const holders: SocketHolder[] = [];
+  let step = 0;
+  for (const pid of inodes.size > 0 ? pids : []) {
+    for (const _ of searchDescriptors(pid, inodes, holders)) {
+      if (++step > MAX_STEPS) return false;
+      if (step % STEPS_PER_TURN === 0) await yieldToEvents();
+    }
+    if (holders.length > 0) return true;
+  }
+  return false;
+}
+
 /** Adds to `holders`, and yields after each step. Unrelated users come last, so that their descriptors hide nothing. */
 function* searchProcesses(
   pids: readonly number[],

@@ -32,7 +32,7 @@ import type { EtcdRequest, EtcdResult } from "../cluster/etcd/messages.js";
 import type { LeaseEffect } from "../cluster/lease/state.js";
 import type { Heartbeat } from "../cluster/membership/heartbeat.js";
 import type { WitnessRequest, WitnessResponse } from "../cluster/witness/messages.js";
-import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../health/probe/tasks.js";
+import type { Inspection, InspectionRequest, PortAttempt, PortRequest, ProbedServer } from "../health/probe/tasks.js";
 import type { FirewallResult, FirewallTest, NodeSurvey, NodeSurveyRequest } from "../health/survey/node-survey.js";
 import type { Survey, SurveyRequest } from "../health/survey/survey.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -366,13 +366,30 @@ export interface ProbeTarget {
 /**
  * `gateway` pings the gateways. `address` sends ARP or NDP requests for the addresses, and for those in `peer`.
  * `delivery` reaches the addresses as a client would, with a ping and with a handshake on each of `ports`. A reset is a
- * response too. It asks nothing if this node has one of the addresses.
+ * response too. It asks nothing if this node has one of the addresses. `carrier` asks for the addresses too, and finds out
+ * within `waitMs` which of the checks and proxies depend on an interface without carrier.
  */
 export type NetworkProbe = ProbeTarget & { readonly waitMs: Millis } & (
     | { readonly kind: "gateway" }
     | { readonly kind: "address"; readonly peer: readonly string[] }
     | { readonly kind: "delivery"; readonly ports: readonly number[] }
+    | { readonly kind: "carrier"; readonly checks: readonly ResourceId[]; readonly proxies: readonly ProbedServer[] }
   );
+
+export interface CarrierFindings {
+  /** Only the checks that were passing. */
+  readonly checks: readonly {
+    readonly resource: ResourceId;
+    /** One of the probe's own attempts has passed. */
+    readonly hasPassed: boolean;
+    /** The target is behind an interface without carrier, or is a local server that is connecting through one. */
+    readonly needsLostLink: boolean;
+    /** The duration of the last regular attempt that has passed. */
+    readonly usualMs: Millis;
+  }[];
+  /** The ids of the backends whose usable servers are all behind an interface without carrier. */
+  readonly backends: readonly string[];
+}
 
 export interface NetworkProbeResult {
   /** Whether any gateway, or another host with any of the addresses, responded. Absent if there was nothing to ask. */
@@ -382,6 +399,8 @@ export interface NetworkProbeResult {
   readonly carrierChanges?: number | undefined;
   /** For a gateway probe: the address's interface has no carrier, is down, or is missing. */
   readonly isLinkDown?: boolean;
+  /** For a carrier probe. Absent if the address's own interface is unusable too. */
+  readonly findings?: CarrierFindings;
 }
 
 /** The round of another node's address probe for which this node tries ports. */

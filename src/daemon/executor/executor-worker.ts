@@ -10,6 +10,7 @@ import type { AlertResult } from "../../core/alerts/failures.js";
 import type { FenceAgentReport } from "../../core/cib/health/fence-agents.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
+import type { NetworkProbe, NetworkProbeResult } from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import { closeDescriptorsOnExec } from "../../linux/process.js";
 import { unitOf } from "../../linux/programs.js";
@@ -25,7 +26,8 @@ import { NetworkProber } from "./network-probe.js";
 import { observeUnlessShort, testShortage } from "./shortage.js";
 import { ToolProcess } from "./tool-process.js";
 
-export interface ExecutorService extends Omit<Executor, "checks" | "checkedPrograms" | "runHostTask"> {
+export interface ExecutorService
+  extends Omit<Executor, "checks" | "carrierProber" | "checkedPrograms" | "runHostTask"> {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   setCheck: Executor["checks"]["set"];
   recoverCheck: Executor["checks"]["recover"];
@@ -36,7 +38,7 @@ export interface ExecutorService extends Omit<Executor, "checks" | "checkedProgr
   testShortage: typeof testShortage;
   tryPorts: typeof tryPorts;
   testFirewalls: typeof testFirewalls;
-  probeNetwork: NetworkProber["probe"];
+  probeNetwork(probe: NetworkProbe): Promise<NetworkProbeResult>;
 }
 
 /** Callbacks that the main process provides. */
@@ -100,7 +102,7 @@ export function runExecutorWorker(): void {
     testShortage,
     tryPorts: (...args) => observeUnlessShort(() => tryPorts(...args)),
     testFirewalls: (...args) => observeUnlessShort(() => testFirewalls(...args)),
-    probeNetwork: (probe) => prober.probe(probe),
+    probeNetwork: (probe) => (probe.kind === "carrier" ? executor.carrierProber.probe(probe) : prober.probe(probe)),
     alert: (run) => alerts.run(run),
     close: async () => {
       agentWatch?.abort();

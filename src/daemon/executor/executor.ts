@@ -83,6 +83,7 @@ import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { AgentSbin } from "./agent-sbin.js";
 import type { AlertRunner } from "./alert-runner.js";
+import { CarrierProber } from "./carrier-probe.js";
 import { DiskTests, misled } from "./disk-tests.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent } from "./fence-agent.js";
@@ -153,6 +154,7 @@ export interface ExecutorPaths {
 
 export class Executor {
   readonly checks: HealthChecks;
+  readonly carrierProber: CarrierProber;
   readonly checkedPrograms: CheckedPrograms;
   private readonly directories: Omit<AgentDirectories, "sbin">;
   private readonly spareSpace: SpareRunSpace;
@@ -239,6 +241,7 @@ export class Executor {
       reportShortage: (shortage) => callbacks.shortageSeen?.(shortage),
       warn: callbacks.warn,
     });
+    this.carrierProber = new CarrierProber(this.checks, temporary);
     this.prepareDirectories();
     this.cleanUpKernel();
     this.drains = nodeDrains({ stateDirectory: temporary, environment: { QUORATE_SOCKET: socket } });

@@ -64,6 +64,16 @@ export interface HealthCheckHost {
   readonly warn: (message: string) => void;
 }
 
+export interface PassingCheck {
+  readonly target: CheckTarget;
+  /** The duration of the last attempt that has passed. */
+  readonly usualMs: Millis;
+  /** The local processes that listen on the checked port, as far as they are known. */
+  readonly serverPids: readonly number[];
+  /** Makes an attempt that does not count. */
+  readonly attempt: () => Promise<CheckAttempt>;
+}
+
 export class HealthChecks {
   private readonly loops = new Map<ResourceId, CheckLoop>();
   private readonly waiting = new Map<ResourceId, () => void>();
@@ -125,12 +135,19 @@ export class HealthChecks {
 
   /** Makes an attempt of its own, which also works if the check does not run here. A running check then looks too. */
   async runNow(run: CheckRun): Promise<CheckAttempt> {
-    const trust = trustFor(run, this.host, { occasion: "later", isTrial: true });
-    const checker = checkerFor(run, this.host, trust, () => undefined);
-    const attempt = await runAttempt(checker, run.settings.timeoutMs, run.secrets).finally(() => checker.close?.());
+    const attempt = await this.attemptAside(run);
     const loop = this.loops.get(run.resource);
     if (attempt.hasPassed !== loop?.hasPassed) loop?.handleEvent();
     return attempt;
+  }
+
+  /** Returns undefined unless the check runs here, and is passing. */
+  findPassing(resource: ResourceId): PassingCheck | undefined {
+    const loop = this.loops.get(resource);
+    if (loop?.progress.result?.state !== "passing" || loop.usualMs === undefined) return undefined;
+    const { run, usualMs, listeners } = loop;
+    const attempt = () => this.attemptAside(run);
+    return { target: run.settings.target, usualMs, serverPids: listeners?.pids() ?? [], attempt };
   }
 
   /** Records the listener as the service, and lets the checks look again. */
@@ -142,6 +159,12 @@ export class HealthChecks {
   close(): void {
     for (const loop of this.loops.values()) loop.close();
     this.loops.clear();
+  }
+
+  private attemptAside(run: CheckRun): Promise<CheckAttempt> {
+    const trust = trustFor(run, this.host, { occasion: "later", isTrial: true });
+    const checker = checkerFor(run, this.host, trust, () => undefined);
+    return runAttempt(checker, run.settings.timeoutMs, run.secrets).finally(() => checker.close?.());
   }
 
   private forgetListener(file: string): void {
@@ -193,8 +216,10 @@ class AttemptMarker {
 class CheckLoop {
   /** The outcome of the latest attempt that has counted. */
   hasPassed: boolean | undefined;
+  /** The duration of the last attempt that has passed. */
+  usualMs: Millis | undefined;
+  readonly listeners: PortWatch | undefined;
   private readonly checker: Checker;
-  private readonly listeners: PortWatch | undefined;
   private readonly marker: AttemptMarker;
   private phase: "waiting" | "attempting" | "outdated" | "closed" = "waiting";
   private timer: NodeJS.Timeout | undefined;
@@ -270,6 +295,7 @@ class CheckLoop {
       this.timer = setTimeout(() => void this.attempt(false), timerDelay(settings.intervalMs));
       return;
     }
+    if (attempt.hasPassed) this.usualMs = performance.now() - startedAt;
     if (!attempt.isRefused) void this.listeners?.refresh();
     const before = this.progress;
     const isNew = attempt.hasPassed !== this.hasPassed || attempt.hasStranger === true;

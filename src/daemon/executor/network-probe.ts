@@ -17,7 +17,7 @@ export class NetworkProber {
   private readonly knownGateways = new Map<string, readonly Neighbour[]>();
 
   /** Rejects if the kernel cannot be asked. */
-  async probe(probe: NetworkProbe): Promise<NetworkProbeResult> {
+  async probe(probe: Exclude<NetworkProbe, { kind: "carrier" }>): Promise<NetworkProbeResult> {
     const network = await readNetwork();
     const addresses = kernelSpelling(probe.addresses);
     if (probe.kind === "delivery") return probeDelivery(addresses, probe.ports, probe.waitMs, network);
@@ -35,14 +35,7 @@ export class NetworkProber {
         ...(answers.length > 0 && { responded: answers.includes(true) }),
       };
     }
-    const peer = kernelSpelling(probe.peer);
-    const targets = addresses.flatMap((own) => {
-      const link = linkOf(own);
-      return link ? [own, ...peer].map((address) => ({ address, index: link.index })) : [];
-    });
-    const answered = new Set((await probeTogether(targets, probe.waitMs)).map(({ address }) => address));
-    const hasAnswered = (address: string) => answered.has(address);
-    return { responded: addresses.some(hasAnswered), peerResponded: peer.some(hasAnswered) };
+    return probeAddresses(probe, probe.peer, network);
   }
 
   private gateways(network: Network, address: string, link: Link | undefined, nic: string): readonly Neighbour[] {
@@ -59,7 +52,24 @@ export class NetworkProber {
   }
 }
 
-function findLink(address: string, { nic, isRouted }: ProbeTarget, network: Network): Link | undefined {
+/** Asks whether another host has one of the probe's addresses, or one of `peerAddresses`. */
+export async function probeAddresses(
+  probe: ProbeTarget & { readonly waitMs: Millis },
+  peerAddresses: readonly string[],
+  network: Network,
+): Promise<NetworkProbeResult> {
+  const addresses = kernelSpelling(probe.addresses);
+  const peer = kernelSpelling(peerAddresses);
+  const targets = addresses.flatMap((own) => {
+    const link = findLink(own, probe, network);
+    return link ? [own, ...peer].map((address) => ({ address, index: link.index })) : [];
+  });
+  const answered = new Set((await probeTogether(targets, probe.waitMs)).map(({ address }) => address));
+  const hasAnswered = (address: string) => answered.has(address);
+  return { responded: addresses.some(hasAnswered), peerResponded: peer.some(hasAnswered) };
+}
+
+export function findLink(address: string, { nic, isRouted }: ProbeTarget, network: Network): Link | undefined {
   if (nic) return network.link(nic);
   return isRouted ? network.deliveryLink(address) : network.localNetwork(address)?.link;
 }

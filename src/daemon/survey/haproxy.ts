@@ -3,6 +3,7 @@
  * calls a server up that has not been checked yet. `directory` always has the state files of that agent.
  */
 import { isIP } from "node:net";
+import { listStatements } from "../../agents/builtin/servers/haproxy/configuration.js";
 import {
   type BackendStatistics,
   type FrontendStatistics,
@@ -41,6 +42,8 @@ const MAX_PATTERNS = 20_000;
 const MAX_DETAIL_LENGTH = 200;
 /** The values of `check_status` for a check that has passed: L4OK, L6OK, L7OK, L7OKC and PROCOK. */
 const PASSED = /OKC?$/;
+/** The keywords with which a connection to a server may take another route than the address suggests. */
+const OWN_ROUTING = /^(source|namespace|socks4|set-bc-mark|set-bc-tos)$/;
 
 interface HaproxySurvey extends Pick<Survey, "frontends" | "limits">, Pick<Inspection, "replies"> {
   readonly proxy: ProbedServer;
@@ -136,6 +139,21 @@ export async function surveyBackends(proxy: ProbedServer, directory: string) {
     unused.has(each.backend) ? { ...each, unused: unused.get(each.backend) } : each,
   );
   return { ...survey, upstreams, backends };
+}
+
+/**
+ * Resolves with the addresses of the servers that get clients, by backend. A server without an IP address is undefined.
+ * The result is empty if the worker does not answer, or if its connections may not follow the host's ordinary routes.
+ */
+export async function listServerAddresses(
+  proxy: ProbedServer,
+  directory: string,
+): Promise<Map<string, (string | undefined)[]>> {
+  const statements = listStatements(loadedConfiguration(proxy, directory), /^(?!#|balance$)/);
+  if (statements.some(({ words }) => words.some((word) => OWN_ROUTING.test(word)))) return new Map();
+  const table = parseServerTable(await askWorker(proxy, directory, "show servers state")) ?? [];
+  const backends = Map.groupBy(table.filter(isUsable), ({ backend }) => backend);
+  return new Map([...backends].map(([name, servers]) => [name, servers.map(({ target }) => target.address)]));
 }
 
 function rateBackends(

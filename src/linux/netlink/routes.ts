@@ -39,6 +39,7 @@ export const RTA = {
   via: 18,
 } as const;
 const ROUTE_TYPES = { unicast: 1, local: 2 } as const;
+const RTM_F_FIB_MATCH = 0x2000;
 const RTPROT_KERNEL = 2;
 const RTPROT_BOOT = 3;
 const RT_SCOPE_HOST = 254;
@@ -87,6 +88,18 @@ export function routeTo(address: string): Dump<Route> {
   // The acknowledgement ends the reply, as NLMSG_DONE ends a dump.
   const request = message(RTM_GETROUTE, NLM_F_ACK, header, attribute(RTA.destination, addressBytes(address)));
   return { request, decode: decodeRoute };
+}
+
+/**
+ * Returns a request for the entry of the routing table that a packet to the address would match, with all its next hops.
+ * The reply is empty for one of this host's own addresses. It fails if there is no route.
+ */
+export function matchingRoute(address: string): Dump<Route> {
+  const header = Buffer.from([familyOf(address), hostPrefix(address), 0, 0, 0, 0, 0, 0, ...uint32(RTM_F_FIB_MATCH)]);
+  return {
+    request: message(RTM_GETROUTE, NLM_F_ACK, header, attribute(RTA.destination, addressBytes(address))),
+    decode: (payload) => (payload[7] === ROUTE_TYPES.unicast ? decodeRoute(payload) : undefined),
+  };
 }
 
 export function decodeRoute(payload: Buffer): Route {

@@ -215,6 +215,36 @@ await inLab(import.meta.url, () => {
       ip("link del unplugged");
     });
 
+    test("a host is behind a lost link only if the kernel has no other next hop for it", async () => {
+      for (const [index, nic] of ["lost", "sound"].entries()) {
+        ip(`link add ${nic} type veth peer name ${nic}-port`, `link set ${nic} up`, `link set ${nic}-port up`);
+        ip(
+          `address add 198.19.${3 + index}.2/24 dev ${nic}`,
+          `address add 2001:2:0:${3 + index}::2/64 dev ${nic} nodad`,
+        );
+      }
+      ip(
+        "route add 198.19.5.0/24 via 198.19.3.1",
+        "route add 198.19.5.0/24 via 198.19.4.1 metric 10",
+        "route add 198.19.6.0/24 nexthop via 198.19.3.1 weight 100 nexthop via 198.19.4.1",
+      );
+      const hosts = ["198.19.3.2", "198.19.3.9", "2001:2:0:3::9", "198.19.4.9", "198.19.5.9", "198.19.6.9"];
+      const expectLost = (expected: readonly string[]) =>
+        eventually(`${expected.length} hosts are behind the lost link`, () => {
+          const network = new Network();
+          assert.deepEqual(
+            hosts.filter((host) => network.isBehindLostLink(host)),
+            expected,
+          );
+        });
+      await expectLost([]);
+      ip("link set lost-port down");
+      await expectLost(["198.19.3.9", "2001:2:0:3::9", "198.19.5.9"]);
+      writeFileSync("/proc/sys/net/ipv4/conf/lost/ignore_routes_with_linkdown", "1");
+      assert.equal(new Network().isBehindLostLink("198.19.5.9"), false);
+      ip("link del lost", "link del sound");
+    });
+
     test("the kernel filters sockets by port and address", async (context) => {
       const endpoints = ["198.18.0.2 7001", "198.18.0.2 7003", "2001:2::2 7001", "::ffff:198.18.0.2 7005", ":: 7007"];
       const servers = endpoints.map((each) => createServer().listen(Number(each.split(" ")[1]), each.split(" ")[0]));

@@ -42,6 +42,7 @@ const ALSO_SHORT = [
   "shortage/proxy-dies-with-lease.scn",
   "shortage/start-goes-elsewhere.scn",
   "standbys/cause-ends.scn",
+  "two-node-availability/carrier-lost.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",
   "witness/votes-follow-service.scn",

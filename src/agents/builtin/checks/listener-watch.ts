@@ -19,6 +19,8 @@ const RETRY_MS: Millis = 60_000;
 export interface PortWatch {
   /** Finds the processes that listen on the port. See `ListenerWatch.refresh`. */
   refresh(): Promise<void>;
+  /** Returns the processes that the last search has found. */
+  pids(): number[];
   close(): void;
 }
 
@@ -35,6 +37,7 @@ export function watchPort(port: CheckPort, onExit: () => void): PortWatch {
   watches.set(key, { watch, subscribers: subscribers.add(onExit) });
   return {
     refresh: () => watch.refresh(),
+    pids: () => watch.pids(),
     close() {
       if (!subscribers.delete(onExit) || subscribers.size > 0) return;
       watches.delete(key);
@@ -68,6 +71,10 @@ class ListenerWatch {
     this.nextSearchAt = performance.now() + (PAUSE_FACTOR * (user + system)) / 1000;
     this.isSearching = false;
     if (!this.closing.signal.aborted) this.watch(holders);
+  }
+
+  pids(): number[] {
+    return this.watched.map(({ holder }) => holder.pid);
   }
 
   close(): void {

@@ -4,7 +4,7 @@ import { unlessThrown } from "../../../core/model/invariant.js";
 import { type Family, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
 import { ADDRESSES, type ListedAddress } from "../../../linux/netlink/addresses.js";
 import { LINKS, type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
-import { MAIN_TABLE, type Route, routes, routeTo } from "../../../linux/netlink/routes.js";
+import { MAIN_TABLE, matchingRoute, type Route, routes, routeTo } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { batched } from "../batch.js";
 import type { VipSettings } from "./settings.js";
@@ -24,6 +24,7 @@ export class Network {
   private listedAddresses: readonly PresentAddress[] | undefined;
   private keptAddresses: readonly PresentAddress[] | undefined;
   private readonly listedRoutes = new Map<Family, readonly Route[]>();
+  private readonly behindLostLink = new Map<string, boolean>();
 
   /** Expiring addresses on `lo` are left out by default: for `vip`, they only serve the connections of a drain. */
   constructor(private readonly options = { includesExpiring: false }) {}
@@ -86,6 +87,14 @@ export class Network {
     const isPresent = this.allAddresses.some((each) => each.address === address && isExpiringOnLoopback(each));
     const [route] = (isPresent && unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(routeTo(address)))) || [];
     return route?.nextHops[0]?.index === LOOPBACK_INDEX;
+  }
+
+  /** Returns whether every next hop of the route to the address is on an interface without carrier. */
+  isBehindLostLink(address: string): boolean {
+    return this.behindLostLink.getOrInsertComputed(address, () => {
+      const [route] = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(matchingRoute(address))) ?? [];
+      return route?.nextHops.every(({ index }) => this.links.get(index)?.state === "no-carrier") ?? false;
+    });
   }
 
   /** Returns whether this node itself would get the packets that it sends to the address. */

@@ -24,6 +24,7 @@ import { absentPeer, isDaemonDead } from "../fencer/absent-peer.js";
 import { failsClientsOf } from "../fitness/services.js";
 import { clientPorts } from "../providers/records.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
+import { awaitsOffer, judgeCarrierLoss, predictedFailures, restoreWithdrawn, trackCarrier } from "./carrier-loss.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { answersReliably, GATEWAY_TIMEOUT_MS, isSteady, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
@@ -34,6 +35,7 @@ import { setAvailabilityState } from "./writer.js";
 
 export function updateTwoNode(context: StepContext): void {
   updateAddresses(context);
+  restoreWithdrawn(context);
   const { twoNode } = context.state.availability;
   const { membership } = context.state;
   if (!twoNode) return;
@@ -44,8 +46,13 @@ export function updateTwoNode(context: StepContext): void {
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
     if (view && (view.members.length === 1) !== (watch.usage !== undefined)) {
       const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
-      updateWatch(context, resource, { usage, offer: undefined, isPeerPresent: undefined, peerDeadSince: undefined });
-    }
+      const offer = usage && watch.wasWithdrawn ? ({ kind: "releasing" } as const) : undefined;
+      const forgotten = { isPeerPresent: undefined, peerDeadSince: undefined, wasWithdrawn: undefined };
+      updateWatch(context, resource, { usage, offer, ...forgotten });
+    } else if (watch.wasWithdrawn && !awaitsOffer(context, watch))
+      updateWatch(context, resource, { wasWithdrawn: undefined });
+    const carrierLoss = trackCarrier(context, watch);
+    if (carrierLoss !== watch.carrierLoss) updateWatch(context, resource, { carrierLoss });
     trackPeerLifetime(context, watch);
     // An offer would make the nodes take a provider's address from each other in turn.
     if (watch.target.isRouted) followProvider(context, resource);
@@ -124,12 +131,14 @@ function updateOffer(context: StepContext, resource: ResourceId): void {
   const { state, now } = context;
   const watch = state.availability.twoNode?.addresses[resource];
   if (!watch?.usage) return;
+  const predicted = predictedFailures(watch, now.mono);
   const input = {
     isHeld: state.executor.execution.active[resource] !== undefined,
     use: watch.usage.use,
-    isFailing: failsClientsOf(state, resource) && mayPeerServe(context),
+    isFailing: failsClientsOf(state, resource, { predicted }) && mayPeerServe(context),
     isPeerPresent: watch.isPeerPresent === true,
     isLossy: mayLosePackets(state, watch),
+    expectsOffer: predicted.length > 0,
   };
   const offer = stepOffer(watch.offer ?? initialOffer(input.isHeld, state.settings.tokenMs, now.mono), input, now.mono);
   if (offer === watch.offer) return;
@@ -229,6 +238,8 @@ export function handleProbeResult(context: StepContext, input: Extract<NodeInput
     }
     if (watch.usage?.running?.correlationId === correlationId)
       recordUse(context, resource, result.responded ?? false, result.peerResponded ?? false);
+    if (watch.carrierLoss?.correlationId === correlationId)
+      updateWatch(context, resource, judgeCarrierLoss(context, watch, watch.carrierLoss, result));
   }
 }
 

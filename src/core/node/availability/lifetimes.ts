@@ -45,6 +45,8 @@ export function renewLifetimes(context: StepContext): void {
       return [];
     const current = getOwn(availability.lifetimes, resource);
     if (current && hasExpired(current, context.now.mono)) return [[resource, current] as const];
+    if (Object.hasOwn(executor.withdrawnAddresses, resource))
+      return [[resource, { kind: "limited", seconds: 0, renewedAt: context.now.mono }] as const];
     return held.includes(resource) ? [[resource, renew(context, resource, current, isDue)] as const] : [];
   });
   const lifetimes = Object.fromEntries(entries);
@@ -81,13 +83,17 @@ export function renewalDeadline({ availability: { lifetimes } }: NodeState, now:
   return Math.min(...times.filter((time) => time > now));
 }
 
-/** Removes the records of addresses that expired during a freeze from a join report, so that the new DC probes them. */
+/**
+ * Removes the records of addresses that were withdrawn, or expired during a freeze, from a join report. The new DC then
+ * probes them.
+ */
 export function dropEndedLifetimes(
   context: StepContext,
   operations: NodeStatus["operations"],
 ): NodeStatus["operations"] {
   const entries = Object.entries(context.state.availability.lifetimes);
-  const ended = entries.flatMap(([resource, lifetime]) => (hasExpired(lifetime, context.now.mono) ? resource : []));
+  const expired = entries.flatMap(([resource, lifetime]) => (hasExpired(lifetime, context.now.mono) ? resource : []));
+  const ended = [...expired, ...Object.keys(context.state.executor.withdrawnAddresses)];
   if (ended.length === 0) return operations;
   forgetResources(context, ended);
   setAvailabilityState(context, { lifetimes: Object.fromEntries(entries.filter(([each]) => !ended.includes(each))) });

@@ -32,6 +32,8 @@ export interface OfferInput {
   readonly isPeerPresent: boolean;
   /** See `UseInput.isLossy`. The peer has probably seen the same loss. */
   readonly isLossy: boolean;
+  /** This node is failing because it has lost its carrier. If the holder has lost it too, it has made its offer already. */
+  readonly expectsOffer: boolean;
 }
 
 /** Returns the state of a node that has just lost its peer. The peer may notice that a little later. */
@@ -50,6 +52,7 @@ export function stepOffer(offer: Offer, input: OfferInput, now: number): Offer {
   switch (offer.kind) {
     case "probing":
       if (use === "probing") return offer;
+      if (input.expectsOffer) return stepStandby(WATCHING, input, now);
       // The holder has probably died, so nothing may delay the takeover.
       return use === "free" && isFailing ? { kind: "standing", repeatAt: now + MIN_HOLD_MS } : WATCHING;
     case "watching":
@@ -79,7 +82,7 @@ export function stepOffer(offer: Offer, input: OfferInput, now: number): Offer {
   }
 }
 
-const WATCHING: Offer = { kind: "watching" };
+const WATCHING = { kind: "watching" } as const satisfies Offer;
 
 function holding(now: number): Offer {
   return { kind: "holding", offerAt: now + MIN_HOLD_MS };

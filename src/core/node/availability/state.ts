@@ -4,6 +4,7 @@ import type { Values } from "../../cib/configuration.js";
 import type { NodeConditions } from "../../cib/health/conditions.js";
 import type { AddressUse, GatewayState } from "../../cib/health/two-node.js";
 import type { Revision } from "../../cib/revisions/revision.js";
+import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ProbeTarget } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
@@ -61,6 +62,20 @@ export interface AddressWatch {
   readonly usage?: UseTracker | undefined;
   /** Present while the peer is absent. */
   readonly offer?: Offer | undefined;
+  /** Present while no cluster link of this node has a carrier. */
+  readonly carrierLoss?: CarrierLoss | undefined;
+  /** This node has withdrawn the address, so its offer begins as soon as the peer is absent. */
+  readonly wasWithdrawn?: boolean | undefined;
+}
+
+export interface CarrierLoss {
+  readonly since: number;
+  /** The duration of the probe. */
+  readonly waitMs: Millis;
+  /** Present while the probe runs. */
+  readonly correlationId?: number;
+  /** The checks and proxies that the probe expects to fail. */
+  readonly stranded: readonly ResourceId[];
 }
 
 /** This node's part in passing an address to the node that can serve (offer.ts). */

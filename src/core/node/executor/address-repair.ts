@@ -28,7 +28,7 @@ import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
 import { isAddressInMaintenance, reportLostAddress, withTakeoverReason } from "./lost-addresses.js";
-import { startCall, triggerMonitor } from "./operations.js";
+import { endWithdrawal, startCall, triggerMonitor } from "./operations.js";
 import { trackOwedStop } from "./owed-stops.js";
 import type { Call, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -40,6 +40,7 @@ const REPAIR_WINDOW_MS = 60_000;
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
   const spec = context.state.executor.execution.active[resource];
   if (isBeingStopped(context, resource) || isMigratingAway(context, resource)) return;
+  if (Object.hasOwn(context.state.executor.withdrawnAddresses, resource)) return;
   const isInMaintenance = isAddressInMaintenance(context, resource);
   if (!spec || hasOperationInFlight(context, resource)) {
     if (isInMaintenance) reportLostAddress(context, resource);
@@ -69,6 +70,25 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
   });
   if (isInMaintenance) reportLostAddress(context, resource);
   else triggerMonitor(context, resource);
+}
+
+/**
+ * Removes an address from its interface without the DC, and returns whether it did. It refuses unless a repair could
+ * undo that. The resource stays active until `restoreAddress`, the next join, or an operation of the DC.
+ */
+export function withdrawAddress(context: StepContext, resource: ResourceId, restoreAfter: number): boolean {
+  const { execution, withdrawnAddresses } = context.state.executor;
+  if (!execution.active[resource] || hasOperationInFlight(context, resource)) return false;
+  if (isBeingStopped(context, resource) || isMigratingAway(context, resource)) return false;
+  if (findRepairBlocker(context, resource, false) !== undefined) return false;
+  setExecutorState(context, { withdrawnAddresses: { ...withdrawnAddresses, [resource]: restoreAfter } });
+  context.emit({ kind: "lease", resource, seconds: 0 });
+  return true;
+}
+
+export function restoreAddress(context: StepContext, resource: ResourceId, description: string): void {
+  endWithdrawal(context, resource);
+  repairAddress(context, resource, description);
 }
 
 /** Returns false if the finished operation was not a repair. */

@@ -26,7 +26,7 @@ import { addressState } from "../../cluster/lease/state.js";
 import { actingView } from "../../cluster/membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { getOwn, withEntry, withoutValues } from "../../model/records.js";
+import { getOwn, withEntry, withoutKey, withoutValues } from "../../model/records.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
@@ -78,7 +78,10 @@ export function executeOperation(
 ): void {
   const { callId, expectedRc, digest } = message;
   const spec = adjust(withStartDefinition(context.state, message.operation));
-  if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
+  if (CANCELS_MONITORS.has(spec.operation)) {
+    stopMonitors(context, spec.resource);
+    endWithdrawal(context, spec.resource);
+  }
   if (changesAddresses(spec)) beginAddressChange(context, spec);
   endProbeRequest(context, spec);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
@@ -144,7 +147,14 @@ export function forgetResources(context: StepContext, resources: readonly Resour
   for (const resource of resources) {
     stopMonitors(context, resource);
     setActive(context, resource, undefined);
+    endWithdrawal(context, resource);
   }
+}
+
+export function endWithdrawal(context: StepContext, resource: ResourceId): void {
+  const { withdrawnAddresses } = context.state.executor;
+  if (Object.hasOwn(withdrawnAddresses, resource))
+    setExecutorState(context, { withdrawnAddresses: withoutKey(withdrawnAddresses, resource) });
 }
 
 /** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
@@ -392,6 +402,7 @@ function completeCall(context: StepContext, call: Call, outcome: OperationResult
  */
 function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
   if (addressState(state.leases.holder, resource)?.kind === "expired") return true;
+  if (Object.hasOwn(state.executor.withdrawnAddresses, resource)) return true;
   return Object.values(state.executor.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 

@@ -34,6 +34,8 @@ export interface ExecutorSlice {
   /** The addresses that the previous daemon held when it ended. */
   readonly inheritedAddresses: readonly ResourceId[];
   readonly lostAddresses: Readonly<Record<ResourceId, LostAddress>>;
+  /** The active addresses that this node has removed by itself, with the earliest monotonic time of their restoration. */
+  readonly withdrawnAddresses: Readonly<Record<ResourceId, number>>;
   /** The running forced operations, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, { readonly requestId: number; readonly spec: OperationSpec }>>;
   readonly requestedStarts: readonly RequestedStart[];
@@ -209,6 +211,7 @@ export function initialExecutorState(records: readonly ActiveRecord[] = []): Exe
     lastDefinitions: { revisions: [] },
     releasedProxies: [],
     lostAddresses: {},
+    withdrawnAddresses: {},
     forcedOperations: {},
     requestedStarts: [],
     runs: {},

@@ -6,7 +6,7 @@ import { lacksAllServers, servesNobody } from "../../cib/health/node-faults.js";
 import { totalFailCount } from "../../cib/operations/failure-attributes.js";
 import { idleStatus } from "../../cib/status.js";
 import { describeService } from "../../health/probe/service.js";
-import type { ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import { tryView } from "../../resources/scheduler/checked-view.js";
 import type { CompileContext } from "../../resources/scheduler/compile/context.js";
 import { hasWatchdog, type ScheduleInput } from "../../resources/scheduler/input.js";
@@ -27,20 +27,29 @@ export function updateCatalog(context: StepContext): void {
 /**
  * Returns whether this node serves no client of the address, for a reason that would move it if a sound peer were a
  * member: a failing check, a proxy without servers, or a resource that has failed too often. False unless its services
- * are free to move.
+ * are free to move. `node` asks about another node. `predicted` has checks and proxies that count as failing already.
  */
-export function failsClientsOf({ fitness, status, settings }: NodeState, address: ResourceId): boolean {
-  const own = status.nodes[settings.self];
-  const services = fitness.catalog?.services.filter(({ addresses }) => addresses.includes(address)) ?? [];
+export function failsClientsOf(
+  state: NodeState,
+  address: ResourceId,
+  { node = state.settings.self, predicted = [] }: { node?: NodeName; predicted?: readonly ResourceId[] },
+): boolean {
+  const { fitness, status } = state;
+  const own = status.nodes[node];
+  const services = servicesOf(state, address);
   if (!own || !fitness.catalog || services.length === 0) return false;
   const { configuration } = fitness.catalog;
   if (services.some(({ isManaged, needsFencing }) => !isManaged || needsFencing)) return false;
   return services.every(
     ({ failOpenChecks, clonedParts, thresholds }) =>
       thresholds.some(({ id, failures }) => totalFailCount(own.attributes, id) >= failures) ||
-      failOpenChecks.some(({ id }) => servesNobody(configuration, own, id)) ||
-      clonedParts.some((id) => lacksAllServers(configuration, own, id)),
+      failOpenChecks.some(({ id }) => predicted.includes(id) || servesNobody(configuration, own, id)) ||
+      clonedParts.some((id) => predicted.includes(id) || lacksAllServers(configuration, own, id)),
   );
+}
+
+export function servicesOf({ fitness }: NodeState, address: ResourceId): readonly AddressService[] {
+  return fitness.catalog?.services.filter(({ addresses }) => addresses.includes(address)) ?? [];
 }
 
 function buildCatalog({ state, now }: StepContext): ServiceCatalog {

@@ -3,6 +3,7 @@
 import type { Configuration } from "../../cib/configuration.js";
 import type { ConfiguredCheck } from "../../cib/health/checks.js";
 import type { Fitness } from "../../cluster/witness/messages.js";
+import type { ServiceCheck } from "../../health/probe/service.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -44,7 +45,7 @@ export interface AddressService {
   /** All checks that it depends on. */
   readonly checks: readonly ConfiguredCheck[];
   /** The `checks` that fail open, and are not paused. */
-  readonly failOpenChecks: readonly ConfiguredCheck[];
+  readonly failOpenChecks: readonly ServiceCheck[];
   readonly isManaged: boolean;
   /** A part cannot start until every lost node has been fenced. */
   readonly needsFencing: boolean;
