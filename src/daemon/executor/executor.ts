@@ -341,7 +341,8 @@ export class Executor {
     if (!isInstalled(agent)) return notInstalled(`agent ${agentPath(agent) ?? agent.type} is not installed`);
     const method = agent.class === "ocf" ? checkMethod(await this.restartParameters.metadata(agent)) : "none";
     if (method === "none") return UNCHECKED;
-    const release = await this.throttle.acquire("monitors");
+    // A built-in agent starts no process, and the trial of an address would hold its slot while it waits for ARP replies.
+    const release = isBuiltIn(agent) ? undefined : await this.throttle.acquire("monitors");
     const run = this.runOcfAgent({ ...spec, operation: method }).catch((error) => notRun(errorSummary(error)));
     return toResult(method, await run.finally(release));
   }

@@ -199,6 +199,15 @@ test("a readiness test uses the best action that the agent has", async (context)
   assert.match(await onInterface("absent0"), /^ready 5 .*no interface absent0/);
 });
 
+test("the readiness test of a built-in agent does not wait for a slot for processes", async (context) => {
+  const { subject } = setUpExecutor(context);
+  Reflect.set(subject, "throttle", { acquire: () => assert.fail("the test has asked for a slot") });
+  const agent = { ...DUMMY, type: "vip" };
+  const params = { ip: "198.18.0.100", nic: "absent0" };
+  const spec = { resource: "web", agent, operation: "ready", interval: 0, timeoutMs: 20_000, params };
+  assert.match((await subject.checkReadiness(spec)).exitReason, /no interface absent0/);
+});
+
 test("the check of the whole node warns of a program that other users can create", async (context) => {
   const { subject } = setUpExecutor(context);
   const { rc, exitReason } = await subject.checkReadiness(undefined, [{ owner: "web", path: "/tmp/absent/check" }]);
