@@ -65,7 +65,11 @@ function measureMemory({ name, nodes, units }: Cluster, log: Log): number {
       .processes()
       .filter(({ pid }) => units.test(readFileSync(`/proc/${pid}/cgroup`, "utf8")))
       .map(({ pid, command }) => ({
-        program: command.split(/[ /]/).at(-1),
+        program: command
+          .split(" ")
+          .findLast((word) => !word.startsWith("-"))
+          ?.split("/")
+          .at(-1),
         mebibytes: memoryBytes(pid, "Pss") / 2 ** 20,
       }));
     log(

@@ -23,7 +23,8 @@ export interface Cluster {
   settle(): Promise<void>;
 }
 
-const FRONTEND = "frontend www\n  bind :80\n  http-request return status 200\n";
+/** Otherwise the journal would record each request of a check. */
+const FRONTEND = "frontend www\n  bind :80\n  no log\n  http-request return status 200\n";
 const QUORATE_YAML = "/etc/quorate/quorate.yaml";
 /** The first probes and comparisons of new services follow their start. */
 const AFTERMATH_MS: Millis = 10_000;
