@@ -6,6 +6,7 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readIfPresent } from "../../../../src/agents/builtin/agent.js";
+import { readProcessFile } from "../../../../src/agents/builtin/processes.js";
 import {
   DRIVER_TIMEOUTS_MS,
   type DriverCall,
@@ -41,7 +42,7 @@ function summarize(result: DriverResult): string {
 async function assertEnds(pid: string): Promise<void> {
   assert.match(pid, /^\d+$/);
   await eventually("the process has ended", () => {
-    assert.doesNotMatch(readIfPresent(`/proc/${pid}/stat`), /\) [^Z]/);
+    assert.doesNotMatch(readProcessFile(Number(pid), "stat"), /\) [^Z]/);
   });
 }
 
