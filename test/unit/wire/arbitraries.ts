@@ -33,6 +33,7 @@ import type {
   QuorumStatus,
 } from "../../../src/core/cib/status.js";
 import type { StatusChange } from "../../../src/core/cib/status-changes.js";
+import type { StateScope } from "../../../src/core/client/state-scope.js";
 import type { Heartbeat } from "../../../src/core/cluster/membership/heartbeat.js";
 import type { MembershipEdit } from "../../../src/core/cluster/quorum/membership-edits.js";
 import { ATTEMPT_OUTCOMES } from "../../../src/core/health/probe/tasks.js";
@@ -1244,9 +1245,16 @@ export const peerFrame = oneOf<PeerFrame>({
   goodbye: fc.record({ reason: text }),
 });
 
+const stateScope = oneOf<StateScope>({
+  nodes: fc.record({}),
+  configuration: fc.record({}),
+  attributes: fc.record({ names: fc.array(text) }),
+  locations: fc.record({ names: fc.array(text) }),
+});
+
 export const clientFrame = oneOf<ClientFrame>({
   hello: fc.record({ major: fc.nat(), minor: fc.nat() }),
-  request: fc.record({ id: count, request }),
+  request: fc.record({ id: count, request, scope: stateScope }, { requiredKeys: ["id", "request"] }),
   watch: fc.record({ id: count }),
   "generate-token": fc.record({ id: count }),
 });
