@@ -3,7 +3,7 @@ cluster:
   vars:
     ansible_user: root
     # Built by `npm run package`.
-    quorate_package: ../../dist/quorate_0.11.0+bundled_amd64.deb
+    quorate_package: ../../dist/quorate_0.11.1+bundled_amd64.deb
     quorate_cluster: dns
     # Every host runs a DNS server. The address goes to one that answers.
     quorate_setup:

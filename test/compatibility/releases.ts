@@ -22,7 +22,8 @@ const NINTH_RELEASE: Release = { commit: "5c6968a99", version: "0.8.0" };
 const TENTH_RELEASE: Release = { commit: "bc549a14e", version: "0.9.0" };
 const ELEVENTH_RELEASE: Release = { commit: "d7f2a2e83", version: "0.10.0" };
 const TWELFTH_RELEASE: Release = { commit: "40e84dec9", version: "0.10.1" };
-export const PREVIOUS_RELEASE: Release = { commit: "e2e291494", version: "0.10.2" };
+const THIRTEENTH_RELEASE: Release = { commit: "e2e291494", version: "0.10.2" };
+export const PREVIOUS_RELEASE: Release = { commit: "760ed4570", version: "0.11.0" };
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [
@@ -38,6 +39,7 @@ export const RELEASES: readonly Release[] = [
   TENTH_RELEASE,
   ELEVENTH_RELEASE,
   TWELFTH_RELEASE,
+  THIRTEENTH_RELEASE,
   PREVIOUS_RELEASE,
 ];
 
