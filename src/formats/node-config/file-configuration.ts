@@ -30,9 +30,10 @@ import { type KeyPath, mapping, SettingsDocument, selected } from "../common/set
 import { SourceMap } from "../common/source-map.js";
 import type { TokenFile } from "../common/token-file.js";
 import { readMapping, readYaml } from "../common/yaml-item.js";
-import { applySetup, SetupConflict } from "../setups/configuration.js";
+import { SetupConflict } from "../setups/configuration.js";
 import { SETUP_OPTIONS, SetupOptionError, type SetupValues } from "../setups/option-values.js";
 import { parseSetup, type Setup } from "../setups/options.js";
+import { SetupSeries } from "../setups/series.js";
 import { readArbitration } from "./arbitration-entries.js";
 import { readFenceEntries } from "./fence-entries.js";
 import { checkSettings } from "./quorate-yaml.js";
@@ -80,7 +81,7 @@ export function parseFileConfiguration(text: string, file: string, given: Config
   const entries = (document.validate(SETUPS)?.setup ?? []).flatMap((entry, index) =>
     Object.entries(entry).map(([kind, values]) => ({ kind, values, path: ["setup", index, kind] })),
   );
-  let configuration = withInitialDefaults(written?.configuration ?? EMPTY_CONFIGURATION);
+  const series = new SetupSeries(withInitialDefaults(written?.configuration ?? EMPTY_CONFIGURATION));
   const names = new Set<string>();
   const setups: Setup[] = [];
   const tokenFiles: TokenFile[] = [];
@@ -93,14 +94,11 @@ export function parseFileConfiguration(text: string, file: string, given: Config
       checkNodes(document, path, setup, Object.keys(context.nodeIds));
       const tokenFile = setup.provider?.tokenFile;
       if (tokenFile?.startsWith("/") === false) throw new SetupOptionError("token-file", "must be an absolute path");
-      const plan = applySetup(configuration, setup);
+      const plan = series.apply(setup);
       // Validation reports the new objects at the entry that created them.
       for (const section of ["resources", "constraints"] as const)
-        for (const { id } of new Set<{ id: string }>(plan.configuration[section]).difference(
-          new Set<unknown>(configuration[section]),
-        ))
+        for (const { id } of plan.configuration[section])
           if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
-      configuration = plan.configuration;
       setups.push(setup);
       if (tokenFile !== undefined) {
         const position = document.position([...path, "token-file"]);
@@ -113,6 +111,7 @@ export function parseFileConfiguration(text: string, file: string, given: Config
       else throw error;
     }
   }
+  const configuration = series.result();
   const defaults = findDefaults(configuration, written?.configuration ?? EMPTY_CONFIGURATION, setups);
   const fence = readFenceEntries(document, configuration, context, sourceMap);
   for (const resource of fence.configuration.resources) {
@@ -138,7 +137,9 @@ function findDefaults(complete: Configuration, written: Configuration, setups: r
     const meta = optionsOf(pick(effectiveValues(resource.meta), SETUP_META));
     return { ...resource, params, meta, operations: [] };
   });
-  const { resources, constraints } = setups.reduce((each, setup) => applySetup(each, setup).configuration, blank);
+  const series = new SetupSeries(blank);
+  for (const setup of setups) series.apply(setup);
+  const { resources, constraints } = series.result();
   const explicit = { ...EMPTY_CONFIGURATION, resources, constraints };
   const declared = new Set([written, explicit].flatMap(declarationKeys));
   return declarationKeys(complete).filter((key) => !declared.has(key));

@@ -2,7 +2,6 @@
 
 import {
   allResources,
-  type Condition,
   type Configuration,
   type Constraint,
   childResources,
@@ -13,19 +12,12 @@ import {
 import { constraintReferences } from "../../core/cib/editing/references.js";
 import { removeObjects } from "../../core/cib/editing/removal.js";
 import { CHECK_USER, commandOf, namesRoot } from "../../core/cib/health/check-users.js";
-import { listChecks } from "../../core/cib/health/checks.js";
+import { attributesReadBy, listChecks } from "../../core/cib/health/checks.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import { withUpdatedCheckRules } from "../../core/cib/setups/check-rules.js";
 import { formatSetupOwner, SETUP_META } from "../../core/cib/setups/setup-owner.js";
-import {
-  addressesOf,
-  findSetup,
-  preferenceId,
-  readOneSetup,
-  type StoredSetup,
-  setupOf,
-} from "../../core/cib/setups/setups.js";
+import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups/setups.js";
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
@@ -47,7 +39,7 @@ export class SetupConflict extends Error {}
  * rule overrides an option.
  */
 export function applySetup(current: Configuration, setup: Setup): SetupPlan {
-  const stored = readOneSetup(current, setup.name);
+  const stored = findSetup(current, setup.name);
   if (stored) refuseCopies(stored);
   const existing = stored?.resources ?? [];
   const { resources, constraints, ...parts } = buildObjects(stored ? withStoredUsers(setup, stored) : setup, current);
@@ -74,8 +66,7 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   };
   const [missing] = parts.checks.flatMap((check) => describeMissingStrict(configuration, check) ?? []);
   if (missing) throw new SetupConflict(missing);
-  const ownSetup = (each: Configuration) => [readOneSetup(each, setup.name) ?? []].flat();
-  return { configuration: withUpdatedCheckRules(current, configuration, ownSetup), ...parts };
+  return { configuration: withUpdatedCheckRules(current, configuration), ...parts };
 }
 
 /**
@@ -142,13 +133,8 @@ function isReplaced(wanted: Constraint, { constraints }: Configuration): boolean
 const subjectOf = memoize((constraint: Constraint) => [
   constraint.kind,
   constraintReferences(constraint),
-  constraint.kind === "location-rule" ? [...new Set(constraint.rules.flatMap(attributesOf))] : [],
+  attributesReadBy(constraint),
 ]);
-
-function attributesOf(condition: Condition): string[] {
-  if (condition.kind === "rule") return condition.conditions.flatMap(attributesOf);
-  return condition.kind === "attribute" ? [condition.attribute] : [];
-}
 
 /**
  * Throws SetupConflict if a primitive is marked as a part that the set-up does not have. A definition that was copied
@@ -219,7 +205,8 @@ function parentIds(resources: readonly Resource[]): Map<string, string> {
   return new Map(resources.flatMap((parent) => childResources(parent).map(({ id }) => [id, parent.id])));
 }
 
-function unitOf(resource: Resource): string | undefined {
+/** Returns the name of the systemd unit that the resource runs, without `.service`. */
+export function unitOf(resource: Resource): string | undefined {
   const isUnit = resource.kind === "primitive" && ["systemd", "service"].includes(resource.agent.class);
   return isUnit ? resource.agent.type.replace(/\.service$/, "") : undefined;
 }

@@ -32,8 +32,8 @@ import { SECRET_PLACEHOLDER } from "../../core/cib/secrets/secret-values.js";
 import { banCondition, checkRuleId } from "../../core/cib/setups/check-rules.js";
 import {
   addressesOf,
+  findSetup,
   preferenceId,
-  readOneSetup,
   type StoredSetup,
   setupOf,
   withSetupOwner,
@@ -85,7 +85,7 @@ export function checkId(name: string, index: number): string {
 
 /** `current` has the set-up as it is stored, if it exists, and the resources that it needs. */
 export function buildObjects(setup: Setup, current: Configuration): SetupObjects {
-  const stored = readOneSetup(current, setup.name);
+  const stored = findSetup(current, setup.name);
   const owner = { ...setup, stored };
   const vips = setup.families.map((family) => buildVip(owner, family, setup));
   const checks = buildChecks(owner, setup.checks);

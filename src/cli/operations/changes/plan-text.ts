@@ -8,12 +8,12 @@ import { differingObjects } from "../../../core/cib/objects.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { formatPath } from "../../../core/cib/path.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
-import { findSetup, listSetups } from "../../../core/cib/setups/setups.js";
+import { findSetup, listSetups, setupContaining } from "../../../core/cib/setups/setups.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { splitCommandOption } from "../../../formats/setups/command-option.js";
-import { applySetup, removeSetup } from "../../../formats/setups/configuration.js";
 import type { SetupOption } from "../../../formats/setups/option-values.js";
+import { SetupSeries } from "../../../formats/setups/series.js";
 import { readSetup, withoutEdits } from "../../../formats/setups/stored.js";
 import { formatChanges } from "../change-lines.js";
 import type { CommonOptions } from "../session-services.js";
@@ -69,8 +69,9 @@ export function describeChanges(
   const names = showResources ? [] : changedSetups(before, after);
   if (names.length === 0) return optionalSection(title, listChanges(before, after));
   const unexplained = formatChanges(withOptionsOf(after, names, before), after);
+  const released = findReleasedResources(before, after);
   return [
-    ...names.flatMap((name) => describeSetupChange(name, before, after)),
+    ...names.flatMap((name) => describeSetupChange(name, before, after, released.get(name) ?? [])),
     ...optionalSection(title, [...new Set([...listUndoneEdits(before, after, names), ...unexplained])]),
   ];
 }
@@ -79,8 +80,8 @@ export function describeChanges(
 function listUndoneEdits(before: Configuration, after: Configuration, names: readonly string[]): string[] {
   const kept = names.filter((name) => findSetup(before, name) && findSetup(after, name));
   const repairs = formatChanges(before, withOptionsOf(before, kept, before));
-  const actual = repairs.length > 0 ? formatChanges(before, after) : [];
-  return repairs.filter((line) => actual.includes(line));
+  const actual = new Set(repairs.length > 0 ? formatChanges(before, after) : []);
+  return repairs.filter((line) => actual.has(line));
 }
 
 /** Returns the names of the set-ups that are created, removed or given other options. The removed ones come first. */
@@ -96,13 +97,14 @@ export function changedSetups(before: Configuration, after: Configuration): stri
  * differs from `wanted` was written by hand, so a file cannot hide an object by calling it a part of a set-up.
  */
 function withOptionsOf(wanted: Configuration, names: readonly string[], base: Configuration): Configuration {
-  const update = (configuration: Configuration, name: string) => {
+  const series = new SetupSeries(base);
+  for (const name of names) {
     const setup = findSetup(wanted, name);
-    if (!setup) return removeSetup(configuration, name);
-    return applySetup(configuration, withoutEdits(setup)).configuration;
-  };
-  const updated = names.reduce((each, name) => unlessThrown(() => update(each, name)) ?? each, base);
-  const position = ({ id }: Resource) => wanted.resources.findIndex((each) => each.id === id);
+    unlessThrown(() => (setup ? series.apply(withoutEdits(setup)) : series.remove(name)));
+  }
+  const updated = series.result();
+  const positions = new Map(wanted.resources.map(({ id }, index) => [id, index]));
+  const position = ({ id }: Resource) => positions.get(id) ?? -1;
   const hasDefaultMode = effectiveValues(wanted.properties)["two-node-mode"] === "auto";
   return {
     ...updated,
@@ -115,13 +117,18 @@ function withOptionsOf(wanted: Configuration, names: readonly string[], base: Co
  * Returns the plan's section for one set-up. `+` marks what the cluster will do from now on, and `-` what it will no
  * longer do.
  */
-function describeSetupChange(name: string, before: Configuration, after: Configuration): string[] {
+function describeSetupChange(
+  name: string,
+  before: Configuration,
+  after: Configuration,
+  released: Iterable<string>,
+): string[] {
   const earlier = describeSetup(name, before);
   const later = describeSetup(name, after);
   const changes = [
     ...earlier.filter((phrase) => !later.includes(phrase)).map((phrase) => `- ${phrase}`),
     ...later.filter((phrase) => !earlier.includes(phrase)).map((phrase) => `+ ${phrase}`),
-    ...releasedResources(name, before, after).map((id) => `- tie ${id} to ${name}`),
+    ...Array.from(released, (id) => `- tie ${id} to ${name}`),
   ];
   const verb = findSetup(before, name) ? "change" : "create";
   return optionalSection(
@@ -143,13 +150,17 @@ function describeSetup(name: string, configuration: Configuration): string[] {
   return hasToken ? [...phrases, "keep the provider's token on every node"] : phrases;
 }
 
-/** Returns the resources outside the set-up that lose a constraint along with one of its parts. */
-function releasedResources(name: string, before: Configuration, after: Configuration): string[] {
-  const setup = findSetup(before, name);
-  const own = setup?.resources.map(({ id }) => id) ?? [];
-  const removed = before.constraints.filter(
-    (old) => !setup?.ties.includes(old) && !after.constraints.some(({ id }) => id === old.id),
-  );
-  const ties = removed.map(constraintReferences).filter((ids) => ids.some((id) => own.includes(id)));
-  return [...new Set(ties.flat())].filter((id) => !own.includes(id));
+/** Returns, by set-up, the resources outside it that lose a constraint along with one of its parts. */
+function findReleasedResources(before: Configuration, after: Configuration): Map<string, Set<string>> {
+  const kept = new Set(after.constraints.map(({ id }) => id));
+  const released = new Map<string, Set<string>>();
+  for (const constraint of before.constraints.filter(({ id }) => !kept.has(id))) {
+    const ids = constraintReferences(constraint);
+    for (const setup of ids.flatMap((id) => setupContaining(before, id) ?? [])) {
+      if (setup.ties.includes(constraint)) continue;
+      for (const id of ids.filter((each) => setupContaining(before, each) !== setup))
+        released.getOrInsertComputed(setup.name, () => new Set()).add(id);
+    }
+  }
+  return released;
 }

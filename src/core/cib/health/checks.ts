@@ -111,9 +111,14 @@ function buildIndex(configuration: Configuration) {
 const readersByAttribute = memoize(({ constraints }: Configuration) => {
   const readers = new Map<Name, Extract<Constraint, { kind: "location-rule" }>[]>();
   for (const constraint of constraints.filter((each) => each.kind === "location-rule"))
-    for (const name of new Set(constraint.rules.flatMap(attributesOf))) append(readers, name, constraint);
+    for (const name of attributesReadBy(constraint)) append(readers, name, constraint);
   return readers;
 });
+
+/** Returns the node attributes that the constraint's rules read, each once. */
+export function attributesReadBy(constraint: Constraint): Name[] {
+  return constraint.kind === "location-rule" ? [...new Set(constraint.rules.flatMap(attributesOf))] : [];
+}
 
 function attributesOf(condition: Condition): Name[] {
   if (condition.kind === "rule")

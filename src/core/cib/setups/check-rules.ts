@@ -24,18 +24,13 @@ export function banCondition(attribute: Name, isStrict: boolean): AttributeCondi
 
 /**
  * Returns `after` with new rules for the checks of set-ups whose `strict` has changed. A rule that an administrator has
- * added or rewritten stays, and validation reports it if it contradicts the check. `setupsOf` selects the set-ups
- * that may have changed.
+ * added or rewritten stays, and validation reports it if it contradicts the check.
  */
-export function withUpdatedCheckRules(
-  before: Configuration,
-  after: Configuration,
-  setupsOf = listSetups,
-): Configuration {
+export function withUpdatedCheckRules(before: Configuration, after: Configuration): Configuration {
   const rules = after.constraints.filter((constraint) => constraint.kind === "location-rule");
   const updated = new Map<Constraint, Constraint>();
-  const earlier = new Map(setupsOf(before).flatMap(({ checks }) => checks.map((check) => [check.id, check])));
-  for (const { checks, resources } of setupsOf(after)) {
+  const earlier = new Map(listSetups(before).flatMap(({ checks }) => checks.map((check) => [check.id, check])));
+  for (const { checks, resources } of listSetups(after)) {
     for (const check of checks) {
       const strict = storedStrict(after, check);
       if (strict === undefined || strict === storedStrict(before, earlier.get(check.id))) continue;

@@ -63,36 +63,27 @@ export function withSetupOwner<R extends Resource>(resource: R, owner: SetupOwne
 
 export const listSetups = memoize((configuration: Configuration): readonly StoredSetup[] => {
   const byName = Map.groupBy(allResources(configuration), (resource) => setupOf(resource)?.name);
-  const byId = Map.groupBy(configuration.constraints, ({ id }) => id);
-  const byDependent = Map.groupBy(configuration.constraints, dependentOf);
-  return [...byName.values()].flatMap(
-    (resources) =>
-      readSetup(resources, { withId: (id) => byId.get(id) ?? [], restricting: (id) => byDependent.get(id) ?? [] }) ??
-      [],
+  const locations = Map.groupBy(
+    configuration.constraints.filter((each) => each.kind === "location"),
+    ({ id }) => id,
   );
+  const byDependent = Map.groupBy(configuration.constraints, dependentOf);
+  return [...byName.values()].flatMap((resources) => {
+    const owner = resources[0] && setupOf(resources[0]);
+    if (!owner) return [];
+    const primitives = resources.filter((resource) => resource.kind === "primitive");
+    const vips = primitives.filter((primitive) => addressesOf(primitive).length > 0);
+    const checks = primitives.filter(({ agent }) => checkAgentType(agent));
+    const storage = owner.kind === "service" ? primitives : [];
+    const mounts = storage.filter(({ agent }) => isMountAgent(agent));
+    const drbd = storage.find(({ agent }) => isDrbdAgent(agent));
+    const server = primitives.find((primitive) => ![...vips, ...checks, ...mounts, drbd].includes(primitive));
+    const constraints = resources.flatMap(({ id }) => byDependent.get(id) ?? []);
+    const placement = readPlacement(owner.name, resources, constraints);
+    const preference = locations.get(preferenceId(owner.name))?.[0];
+    return { ...owner, resources, vips, checks, server, mounts, drbd, preference, ...placement };
+  });
 });
-
-interface ConstraintLookup {
-  withId(id: string): readonly Constraint[];
-  restricting(resource: string): readonly Constraint[];
-}
-
-/** Returns undefined unless `resources` are those of a set-up. */
-function readSetup(resources: readonly Resource[], lookup: ConstraintLookup): StoredSetup | undefined {
-  const owner = resources[0] && setupOf(resources[0]);
-  if (!owner) return undefined;
-  const primitives = resources.filter((resource) => resource.kind === "primitive");
-  const vips = primitives.filter((primitive) => addressesOf(primitive).length > 0);
-  const checks = primitives.filter(({ agent }) => checkAgentType(agent));
-  const storage = owner.kind === "service" ? primitives : [];
-  const mounts = storage.filter(({ agent }) => isMountAgent(agent));
-  const drbd = storage.find(({ agent }) => isDrbdAgent(agent));
-  const server = primitives.find((primitive) => ![...vips, ...checks, ...mounts, drbd].includes(primitive));
-  const constraints = resources.flatMap(({ id }) => lookup.restricting(id));
-  const placement = readPlacement(owner.name, resources, constraints);
-  const preference = lookup.withId(preferenceId(owner.name)).find((each) => each.kind === "location");
-  return { ...owner, resources, vips, checks, server, mounts, drbd, preference, ...placement };
-}
 
 /** Returns the resource whose place or start a simple constraint restricts. */
 function dependentOf(constraint: Constraint): string | undefined {
@@ -102,18 +93,6 @@ function dependentOf(constraint: Constraint): string | undefined {
 
 export function findSetup(configuration: Configuration, name: string): StoredSetup | undefined {
   return indexSetups(configuration).byName.get(name);
-}
-
-/** Returns the result of `findSetup` without reading the other set-ups. Use it for a configuration that is asked only once. */
-export function readOneSetup(configuration: Configuration, name: string): StoredSetup | undefined {
-  const { constraints } = configuration;
-  return readSetup(
-    allResources(configuration).filter((resource) => setupOf(resource)?.name === name),
-    {
-      withId: (id) => constraints.filter((each) => each.id === id),
-      restricting: (id) => constraints.filter((each) => dependentOf(each) === id),
-    },
-  );
 }
 
 const indexSetups = memoize((configuration: Configuration) => {

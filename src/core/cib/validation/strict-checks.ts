@@ -4,15 +4,12 @@ import { memoize } from "../../model/records.js";
 import { isAddressAgent, isAnnouncedAddress } from "../agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { type ConfiguredCheck, findCheck } from "../health/checks.js";
-import { primitiveValues } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
 import { setupOf } from "../setups/setups.js";
 import type { Issues } from "./issue.js";
 
 /** Returns the problem and its cure if the primitive is the check of a set-up, and lacks `strict`. */
 export function describeMissingStrict(configuration: Configuration, primitive: Primitive): string | undefined {
-  // This spares a file with many set-ups from listing all checks after each of them.
-  if (primitiveValues(primitive, configuration).params.strict) return undefined;
   const check = findCheck(configuration, primitive.id);
   if (check?.owner !== "check" || check.params.strict || !setupOf(primitive)) return undefined;
   return (

@@ -30,7 +30,7 @@ test("quotes around a whole value are removed, and all others stay", () => {
   assert.throws(() => parse(`${target} expect=“all good”`), /typographic quote/);
 });
 
-test("a stored value is printed so that it reads back the same", () => {
+test("a stored value is printed so that it reads back the same", async () => {
   const value = fc.string({ unit: fc.constantFrom(..."\"' a=“\n"), minLength: 1, maxLength: 6 });
   const property = fc.property(value, value, (expect, file) => {
     const checks = [{ target: "https://127.0.0.1/", expect, ca_file: `/${file}` }];
@@ -38,5 +38,5 @@ test("a stored value is printed so that it reads back the same", () => {
     const printed = listSetups(configuration).flatMap((setup) => readSetup(setup).values.check ?? []);
     assert.deepEqual(printed.map(parse), checks);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
