@@ -45,8 +45,7 @@ function letHeapGrow(): void {
 
 function enableCompilers(): void {
   setFlag("--opt");
-  // Earlier versions do not use this compiler by default.
-  if (Number.parseInt(process.versions.node, 10) >= 24) setFlag("--maglev");
+  setFlag("--maglev");
 }
 
 /** Applies to all threads, until the process exits. */
