@@ -52,6 +52,11 @@ export class Progress {
     this.step = step;
   }
 
+  /** Shows the line at once. Call it before a long computation, during which no timer runs. */
+  showNow(): void {
+    if (this.timer && this.drawn === "") this.draw("");
+  }
+
   /** Removes the line. It returns within a moment, below whatever the caller prints. */
   erase(): void {
     if (this.drawn !== "") this.screen.write(`\r${" ".repeat(this.drawn.length)}\r`);
@@ -61,7 +66,7 @@ export class Progress {
   private start(): void {
     const startedAt = this.now();
     const redraw = () => {
-      this.draw(this.now() - startedAt);
+      this.draw(`[${Math.max(1, Math.floor((this.now() - startedAt) / 1000))} s] `);
       this.timer = setTimeout(redraw, REDRAW_MS).unref();
     };
     this.timer = setTimeout(redraw, DELAY_MS).unref();
@@ -73,7 +78,7 @@ export class Progress {
     this.erase();
   }
 
-  private draw(elapsedMs: Millis): void {
+  private draw(time: string): void {
     const columns = this.screen.columns();
     if (columns === undefined) {
       this.drawn = "";
@@ -81,9 +86,7 @@ export class Progress {
     }
     const step = printable(this.step?.split(/; |\n/, 1)[0] ?? "working");
     // A line that wraps could not be erased.
-    const line = `[${Math.max(1, Math.floor(elapsedMs / 1000))} s] ${step}`
-      .padEnd(this.drawn.length)
-      .slice(0, columns - 1);
+    const line = (time + step).padEnd(this.drawn.length).slice(0, columns - 1);
     if (line !== this.drawn) this.screen.write(`\r${line}`);
     this.drawn = line;
   }

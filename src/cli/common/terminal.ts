@@ -78,6 +78,11 @@ export function withoutProgress<T>(use: () => Promise<T>): Promise<T> {
   return progress.hideDuring(use);
 }
 
+/** Shows the progress of a running command without the usual delay. */
+export function showProgressNow(): void {
+  progress.showNow();
+}
+
 function write(stream: NodeJS.WriteStream, text: string): void {
   progress.erase();
   stream.write(text);

@@ -12,13 +12,16 @@ import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
 import { findXmlEncodingProblem } from "../../formats/xml/encoding.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { withoutProgress } from "../common/terminal.js";
+import { showProgressNow, withoutProgress } from "../common/terminal.js";
 
 const MAX_BYTES = 128 * 1024 * 1024;
+/** About 200 set-ups. A command can need a second to read and validate a longer text. */
+const LONG_TEXT = 16 * 1024;
 
 /** Reads a configuration file, or standard input for `-`. Throws CommandError (exit code 66) if it is unusable. */
 export async function readText(file: string): Promise<string> {
   const text = await readUncheckedText(file);
+  if (text.length > LONG_TEXT) showProgressNow();
   const name = file === "-" ? "stdin" : file;
   // The other syntaxes leave undecodable bytes to their tokenizers. The XML reader also reads what Quorate has stored.
   const problem = resemblesUtf16(text)

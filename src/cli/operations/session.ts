@@ -10,6 +10,7 @@
 import type { ClusterClient } from "../../client/cluster-client.js";
 import type { Change } from "../../core/change/change.js";
 import type { Impact } from "../../core/change/consequence.js";
+import { isLarge } from "../../core/cib/configuration.js";
 import { mayReadAttribute } from "../../core/cib/interpreted-attributes.js";
 import type { JoinTokenInfo } from "../../core/cib/membership/credentials.js";
 import { NO_REVISION } from "../../core/cib/revisions/history.js";
@@ -180,12 +181,18 @@ export class Session implements SessionServices {
 
   /** Returns the state of the selected CIB. With `scope`, the rest may be missing, so no change may be derived from it. */
   async state(scope?: StateScope): Promise<ClusterState> {
-    return (await this.backend()).state(scope);
+    return this.noteSize(await (await this.backend()).state(scope), scope);
   }
 
   /** Returns the state of the cluster or of CIB_file, ignoring an active shadow CIB. */
   async liveState(scope?: StateScope): Promise<ClusterState> {
-    return (await this.liveBackend()).state(scope);
+    return this.noteSize(await (await this.liveBackend()).state(scope), scope);
+  }
+
+  /** A command that reads all of a large cluster usually goes on to simulate it. */
+  private noteSize(state: ClusterState, scope: StateScope | undefined): ClusterState {
+    if (!scope && this.terminal.progress && isLarge(state.revision.configuration)) this.terminal.progress.showNow();
+    return state;
   }
 
   /** Returns the same as `liveState`, but avoids a round trip if the state has just been read. */

@@ -25,7 +25,7 @@ import { defaultOwnership, Lookups, narrowSettings, readOriginals } from "./perm
 import { type Entry, readContent, readLocalEntry } from "./sources.js";
 import { applyTemplateOptions, checkValues, templateOfEdit } from "./templates.js";
 
-/** Each command reads the state anew, so no answer outlasts its command. */
+/** Each command reads the state again, so no answer outlasts its command. */
 const lookupsFor = memoize((_: ClusterState) => new Lookups());
 
 /** Returns the update that starts managing a path or changes its settings. `options` are those of `crm file add`. */

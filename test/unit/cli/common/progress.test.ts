@@ -58,3 +58,17 @@ test("neither a prompt nor the shell of a background command is overwritten", as
   });
   assert.equal(screen.writes, 0);
 });
+
+test("a command can show the line before it computes, but only while it runs", async (context) => {
+  const { screen, after, progress } = setUp(context);
+  progress.showNow();
+  assert.equal(screen.writes, 0);
+  await progress.showDuring(async () => {
+    progress.showNow();
+    assert.equal(after(0), "working");
+    assert.equal(after(1000), "[1 s] working");
+    progress.showNow();
+    assert.equal(after(0), "[1 s] working");
+  });
+  assert.equal(after(0), "");
+});
