@@ -50,6 +50,11 @@ test("a tool predicts the change of an attribute that a rule reads", async () =>
   assert.equal(await run("crm_attribute -N lb2 -n colour -v closed"), "");
 });
 
+test("crm asks before it changes an attribute that a rule reads, and only then", async () => {
+  assert.match(await crm("node attribute lb2 set room closed", ExitCode.unsafe), /no node will take over/);
+  assert.equal(await crm("node attribute lb2 set colour open"), "");
+});
+
 test("Pacemaker's tools only warn", async () => {
   assert.match(await run("crm_standby -N lb2 -v on"), /no node will take over/);
 });

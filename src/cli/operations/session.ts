@@ -320,12 +320,12 @@ export class Session implements SessionServices {
     return [...Object.keys(change.set), ...change.remove].some((name) => name === "standby" || name === "maintenance");
   }
 
-  /** Returns whether a tool only changes node attributes that the cluster does not read. A prediction would find nothing. */
+  /** Returns whether the changes only set node attributes that the cluster does not read. A prediction would find nothing. */
   private async onlyStoreAttributes(changes: readonly Change[]): Promise<boolean> {
     const edits = changes.flatMap((each) =>
       each.kind === "edit" && each.edit.kind === "node-attribute" ? each.edit : [],
     );
-    if (!this.options.isTool || edits.length < changes.length) return false;
+    if (edits.length < changes.length) return false;
     const names = edits.flatMap(({ set, remove }) => [...Object.keys(set), ...remove]);
     const state = await this.liveState({ kind: "attributes", names }).catch(ignoring());
     return state !== undefined && !names.some((name) => mayReadAttribute(state.revision.configuration, name));

@@ -196,7 +196,9 @@ function refuseForeignResources(
     const taken = addressesOf(resource).find((address) => addresses.includes(address));
     if (taken) throw new SetupConflict(`${taken} already belongs to the resource ${id}: choose another address`);
     if (setup.kind === "service" && unitOf(resource) === setup.unit)
-      throw new SetupConflict(`${setup.unit} already belongs to the resource ${id}: delete that resource first`);
+      throw new SetupConflict(
+        `${setup.unit} already belongs to the resource ${id}: choose another unit, or delete that resource first`,
+      );
   }
 }
 

@@ -23,9 +23,17 @@ export async function runTrials(session: SessionServices, trials: readonly Trial
   const byNode = [...Map.groupBy(trials, ({ node }) => node).values()];
   const share = Math.max(1, Math.floor(MAX_TRIALS / byNode.length));
   const limit = Math.min(MAX_TRIALS_PER_NODE, share);
-  const run = async (trial: Trial) => ({ ...trial, ...(await runTrial(session, trial)) });
-  const results = await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)));
-  return withDriverTrials(session, results.flat());
+  const { progress } = session.terminal;
+  const run = async (trial: Trial) => {
+    progress?.describe(`trying ${trial.resource} on ${trial.node}`);
+    return { ...trial, ...(await runTrial(session, trial)) };
+  };
+  try {
+    const results = await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)));
+    return await withDriverTrials(session, results.flat());
+  } finally {
+    progress?.describe(undefined);
+  }
 }
 
 async function runTrial(session: SessionServices, trial: Trial): Promise<TrialVerdict> {

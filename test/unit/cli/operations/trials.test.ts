@@ -33,7 +33,10 @@ for (const [nodes, expectedPeak] of [
       finished.push(resource);
       return { kind: "operation", timedOut: false, rc: OcfRc.error, reason: resource };
     };
-    const results = await runTrials({ runForcedOperation } as SessionServices, trials);
+    const steps: (string | undefined)[] = [];
+    const terminal = { progress: { describe: (step: string | undefined): void => void steps.push(step) } };
+    const results = await runTrials({ runForcedOperation, terminal } as SessionServices, trials);
+    assert.deepEqual([steps[0], steps.at(-1)], ["trying vip0 on lb0", undefined]);
     assert.deepEqual(
       results,
       trials.map((each) => ({ ...each, outcome: "failed", reason: each.resource })),
