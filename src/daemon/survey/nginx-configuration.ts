@@ -3,7 +3,7 @@ import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { ProbedServer } from "../../core/health/probe/tasks.js";
 import type { SurveyRequest } from "../../core/health/survey/survey.js";
 import { memoizeRecent } from "../../core/model/records.js";
-import { type Directive, listDirectives, parseDirectives } from "../../formats/nginx/parser.js";
+import { type Directive, parseDirectives, readStatements } from "../../formats/nginx/parser.js";
 
 const PASS = /^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass$/;
 /** The directives of a block that only shows the status of nginx. `return` is among them only with a 4xx status. */
@@ -42,8 +42,9 @@ export function isNginx({ agent }: ProbedServer): boolean {
 /** Returns the configuration without comments, with one directive in each line. That of nginx is also without quotes. */
 export function withoutComments(server: ProbedServer, text: string): string {
   if (!isNginx(server)) return text.replace(/#.*/g, "");
-  return listDirectives(text)
+  return readStatements(text)
     .map(({ name, values }) => [name, ...values].join(" "))
+    .toArray()
     .join("\n");
 }
 

@@ -3,8 +3,6 @@
  * user may have written the text, so the work is linear in its length.
  */
 
-import { memoizeRecent } from "../../core/model/records.js";
-
 /** `start` and `end` are offsets in the text, and include the quotes. */
 interface Word {
   /** Without quotes and escapes. */
@@ -92,17 +90,11 @@ export function parseDirectives(text: string): Directive[] {
 
 /** Returns the arguments of each directive with such a name, in any block. */
 export function argumentsOf(name: string | RegExp, text: string): (readonly string[])[] {
-  return listDirectives(text)
+  return readStatements(text)
     .filter((each) => (typeof name === "string" ? each.name === name : name.test(each.name)))
-    .map(({ values }) => values);
+    .map(({ values }) => values)
+    .toArray();
 }
-
-/** Returns the directives of all blocks, in order. A rollout asks about the same text hundreds of times, so it is cached. */
-export const listDirectives = memoizeRecent(
-  (text: string) => [text],
-  (text): readonly Pick<Statement, "name" | "values" | "body">[] =>
-    Array.from(readStatements(text), ({ name, values, body }) => ({ name, values, body })),
-);
 
 /** Returns the first argument of each directive with this name in the main context. */
 export function mainValues(name: string, text: string): string[] {

@@ -8,7 +8,7 @@
 import { dirname, isAbsolute, resolve } from "node:path";
 import { sum } from "../../../../core/model/collections.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { argumentsOf, listDirectives, mainValues } from "../../../../formats/nginx/parser.js";
+import { argumentsOf, mainValues, readStatements } from "../../../../formats/nginx/parser.js";
 import { userOf } from "../../../../linux/programs.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../host-programs.js";
 import { failure, notConfigured, waitUntil } from "../../agent.js";
@@ -123,7 +123,7 @@ export const NGINX: ServerKind = {
   },
 
   loadsUnknownFiles: (text) =>
-    listDirectives(text).some(
+    readStatements(text).some(
       (each) => SCRIPT.test(each.name) || isUnexpandedInclude(each) || each.body === "unreadable-lua",
     ),
 

@@ -1,6 +1,6 @@
 /** Finds the files and directories that nginx's master process creates or writes, at a start and in `nginx -t`. */
 import { isAbsolute } from "node:path";
-import { listDirectives, readStatements, type Statement } from "../../../../formats/nginx/parser.js";
+import { readStatements } from "../../../../formats/nginx/parser.js";
 import { optionValues } from "../../../host-programs.js";
 import { fromPath, toPath } from "../files.js";
 import { builtInPrefix } from "./build.js";
@@ -17,9 +17,10 @@ const NOT_OPENED = /^(off|stderr)$|^(syslog|memory):/;
  */
 export function listWrittenPaths(text: string, command: readonly string[], build: string): string[] {
   const prefix = optionValues(command, ["-p"]).at(-1) ?? builtInPrefix(build);
-  const additions = [...listDisabledDirectives(text), ...optionValues(command, ["-g"]).map(fromPath)];
   const paths = [
-    ...[listDirectives(text), ...additions.map(readStatements)].flatMap(listConfiguredPaths),
+    ...[text, ...listDisabledDirectives(text), ...optionValues(command, ["-g"]).map(fromPath)].flatMap(
+      listConfiguredPaths,
+    ),
     ...optionValues(command, ["-e"]),
     ...[...build.matchAll(PATH_OPTION)].map(([, path = ""]) => path),
   ];
@@ -28,9 +29,9 @@ export function listWrittenPaths(text: string, command: readonly string[], build
     .map((path) => (isAbsolute(path) ? path : `${prefix}/${path}`));
 }
 
-function listConfiguredPaths(directives: Iterable<Pick<Statement, "name" | "values">>): string[] {
+function listConfiguredPaths(text: string): string[] {
   const paths: string[] = [];
-  for (const { name, values } of directives) {
+  for (const { name, values } of readStatements(text)) {
     const [argument = ""] = values;
     // Only the workers open an access log whose name has a variable. The other directives take `$` literally.
     const isOpenedByWorkers = name === "access_log" && argument.includes("$");

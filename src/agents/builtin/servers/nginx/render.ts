@@ -58,7 +58,7 @@ export function listDisabledDirectives(text: string): string[] {
 }
 
 /** Returns whether the statement includes files. In a rendered text, an `include` only stands for a missing file. */
-export function isUnexpandedInclude({ name, values: [path = ""] }: Pick<Statement, "name" | "values">): boolean {
+export function isUnexpandedInclude({ name, values: [path = ""] }: Statement): boolean {
   return name === "include" && (!isAbsolute(path) || isPattern(path));
 }
 
